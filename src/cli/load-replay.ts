@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { isFile } from '../core/reading/files.js';
+import { type Examination, readExamination } from '../results/store/examination.js';
 import { type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../results/store/schedule-file.js';
@@ -14,15 +15,18 @@ import { flagsOfStoredSystem, givenSystemOptions } from './flags/system-flags.js
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';
 
-/** What it takes to play a stored run or a schedule file again. */
-export type LoadedReplay = {
+interface Changed {
   readonly catalogue: Catalogue;
   /** The flags that have replaced options of the system, such as `--bin ./fixed`. */
   readonly flags: readonly string[];
-} & (
-  | { readonly kind: 'schedule'; readonly options: ScheduledRun; readonly folder: RunFolder | undefined }
-  | { readonly kind: 'run'; readonly options: RunOptions; readonly earlier: RunRecord; readonly folder: RunFolder }
-);
+}
+
+/** What it takes to play a stored run or a schedule file again. */
+export type LoadedReplay = Changed &
+  (
+    | { readonly kind: 'schedule'; readonly options: ScheduledRun; readonly folder: RunFolder | undefined }
+    | { readonly kind: 'run'; readonly options: RunOptions; readonly earlier: RunRecord; readonly folder: RunFolder }
+  );
 
 /**
  * Loads what `assay replay` and `assay debug` play.
@@ -36,28 +40,47 @@ export async function loadReplay(
   session: Session,
   command: Command,
 ): Promise<LoadedReplay> {
-  const changed = <Options extends RunOptions>(options: Options, catalogue: Catalogue) => {
-    const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
-    const systemOptions = { ...options.systemOptions, ...given };
-    return { options: { ...options, systemOptions }, flags: flagsOfStoredSystem(command, given), catalogue };
-  };
   if (isScheduleFile(name)) {
     const beside = await recordBeside(name);
     const options = relocated(await readScheduleFile(name), beside);
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
     const folder = 'id' in beside ? new RunFolder(dirname(name)) : undefined;
-    return { kind: 'schedule', ...changed(options, catalogue), folder };
+    return { kind: 'schedule', ...changed(options, catalogue, command), folder };
   }
   const folder = store.open(name);
   const earlier = await folder.readRecord();
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
-  const loaded = changed(relocated(optionsToRepeat(earlier), earlier), catalogue);
+  const loaded = changed(relocated(optionsToRepeat(earlier), earlier), catalogue, command);
   const repeating = earlier.options.schedule ? earlier.replay : replayCommand(optionsToRepeat(earlier));
   const how = loaded.flags.length > 0 ? ` with ${loaded.flags.join(' ')}` : `: ${repeating}`;
   session.note(`Replaying ${earlier.id}${how}`);
   noteArchitecture(earlier, session);
   return { kind: 'run', ...loaded, earlier, folder };
+}
+
+export type Debugged = LoadedReplay | (Changed & Examination & { readonly kind: 'examination' });
+
+/** Like {@link loadReplay}, but it also takes the steps that `assay doctor` has kept. */
+export async function loadDebugged(
+  name: string,
+  store: ResultsStore,
+  session: Session,
+  command: Command,
+): Promise<Debugged> {
+  const examination = await readExamination(store, name);
+  if (!examination) return await loadReplay(name, store, session, command);
+  const { options, step } = examination;
+  const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
+  session.note(`Replaying the doctor's steps with ${options.system}, of which "${step}" failed`);
+  return { kind: 'examination', ...examination, ...changed(options, catalogue, command) };
+}
+
+/** Replaces the system's stored options by those of the command line. */
+export function changed<Options extends RunOptions>(options: Options, catalogue: Catalogue, command: Command) {
+  const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
+  const systemOptions = { ...options.systemOptions, ...given };
+  return { options: { ...options, systemOptions }, flags: flagsOfStoredSystem(command, given), catalogue };
 }
 
 /** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */

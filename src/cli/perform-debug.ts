@@ -4,12 +4,13 @@ import { showTime } from '../core/kernel/units.js';
 import { originalOf } from '../core/ports/traitors.js';
 import { traitsOf } from '../run/catalogue/catalogue.js';
 import type { Look } from '../run/debug/look.js';
-import { type Moment, momentIn, type OfOutcome } from '../run/debug/moment.js';
+import { type Moment, momentIn, momentWithoutRun, type OfOutcome } from '../run/debug/moment.js';
 import { hasOtherProgram, playedOutcome } from '../run/debug/outcome.js';
+import { storiesOfSearches } from '../run/debug/printed-story.js';
 import { StoredHistory } from '../run/debug/stored-history.js';
 import { replayTo } from '../run/debug/watched-replay.js';
 import { systemWords } from '../run/record/replay-command.js';
-import type { LoadedReplay } from './load-replay.js';
+import type { Debugged } from './load-replay.js';
 import { describeStop } from './output/print-stop.js';
 import { progressView } from './output/progress.js';
 import { withProgress } from './output/with-progress.js';
@@ -24,7 +25,7 @@ interface Wanted {
 }
 
 /** Replays a run up to its moment, says where that is, and lets the looks do their work. */
-export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session: Session): Promise<void> {
+export async function performDebug(loaded: Debugged, wanted: Wanted, session: Session): Promise<void> {
   const { options, catalogue } = loaded;
   const { asked, node, looks, isQuiet } = wanted;
   const stored = loaded.kind === 'run' ? loaded : undefined;
@@ -35,6 +36,11 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
   const same = isChanged || !stored?.earlier.finished ? undefined : stored.earlier;
 
   const outcome = async () => {
+    // A step is the one that was printed, also if the program has changed since.
+    if (stored?.earlier.finished && asked.kind === 'step') {
+      const { earlier: record, folder } = stored;
+      return { record, crashes: (await history?.crashes()) ?? [], stories: storiesOfSearches(folder, record.id) };
+    }
     if (same && history) return { record: same, crashes: await history.crashes() };
     session.note('Playing the whole run first, to find the moment.');
     // A run that was cut off may never end by itself.
@@ -45,8 +51,10 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
     session.signal.throwIfAborted();
     return played;
   };
-  const found = asked.kind === 'failure' || asked.kind === 'step' ? { asked, outcome: await outcome() } : undefined;
-  const moment = found ? momentIn(found.outcome, found.asked) : (asked as Moment);
+  const examination = loaded.kind === 'examination' ? loaded : undefined;
+  const isOfOutcome = !examination && (asked.kind === 'failure' || asked.kind === 'step');
+  const found = isOfOutcome ? { asked, outcome: await outcome() } : undefined;
+  const moment = found ? momentIn(found.outcome, found.asked) : momentWithoutRun(asked);
 
   // No heartbeat, and no handler of Ctrl-C: a look may give the terminal to a debugger or a shell.
   const view = progressView(process.stderr, { nowMs: () => performance.now() });
@@ -58,6 +66,8 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
       if (hasStopped) return;
       hasStopped = true;
       view.clear();
+      if (examination && moment.kind === 'end' && stop.timeUs !== examination.endUs)
+        session.note(pc.yellow(`This replay differs: the doctor's steps had ended at ${showTime(examination.endUs)}.`));
       if (isQuiet) session.note(describeStop(stop));
       else session.print(describeStop(stop));
     },
@@ -70,6 +80,7 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
   try {
     await replayTo(moment, options, [announce, ...(comparing ? [comparing] : []), ...looks], {
       catalogue,
+      perform: examination && (await import('../run/doctor/examine-adapter.js')).repeatExamination,
       limits: { repeats: (found?.outcome.record ?? same)?.cutOff },
       onProgress: (progress) => void (hasStopped || performance.now() - startedMs < QUIET_MS || view.update(progress)),
     });
@@ -81,7 +92,7 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
 /** A replay that is quicker than this shows no progress. */
 const QUIET_MS = 1000;
 
-export function requireReplayable({ options, catalogue }: LoadedReplay): void {
+export function requireReplayable({ options, catalogue }: Debugged): void {
   const { backend } = options;
   if (traitsOf(backend, catalogue).replayable) return;
   throw new AssayError(

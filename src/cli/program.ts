@@ -14,7 +14,7 @@ import { Session } from './session.js';
 const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt', 'explore', 'doctor']);
 
 /** Commands that repeat a stored run, and take the options of its system as flags. */
-const REPEATS_RUN: ReadonlySet<string> = new Set(['replay', 'debug', 'prove-fix']);
+const REPEATS_RUN: ReadonlySet<string> = new Set(['replay', 'debug', 'prove-fix', 'shrink']);
 
 const EXAMPLES = `Examples:
   assay run raft --reads follower      find a stale read in the reference Raft

@@ -1,6 +1,9 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { printCampaign } from '../../src/cli/output/print-campaign.js';
+import { openCampaign } from '../../src/results/store/open-campaign.js';
+import { ResultsStore } from '../../src/results/store/results.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { NATIVE_GUESTS } from '../support/linux-guests.js';
 import { compileC, lacksSupervisor, lacksTool } from '../support/native.js';
@@ -32,6 +35,16 @@ describe('assay debug', () => {
     expect(debugged.stderr).not.toContain('differs');
   });
 
+  it("stops after each step of a run's story, and at the violation for one that only explains", async () => {
+    const { folder, stdout } = await staleRun();
+    const ends = [...stdout.matchAll(/^ +(\d+)\. [\d.]+ s to ([\d.]+ s): /gm)];
+    expect(ends.length).toBeGreaterThan(1);
+    const stop = async (step: unknown) =>
+      (await quickAssay(folder, ['debug', 'latest', '--at', `step:${step}`])).stdout;
+    for (const [, step, end] of ends) expect(await stop(step)).toContain(`Stopped at ${end}, after step ${step}: `);
+    expect(await stop(ends.length + 1)).toContain(`Stopped at ${ends.at(-1)?.[2]}, at the violation`);
+  });
+
   it('warns if the replay differs from the stored run, also if the moment never comes', async () => {
     const { folder } = await staleRun();
     const { file, record } = latestIn(folder);
@@ -54,7 +67,7 @@ describe('assay debug', () => {
 
   it.each([
     ['--at 3', 'Give a time (1.25s), a step'],
-    ['--at step:1', 'needs a story, and this run has none'],
+    ['--at step:99', 'is beyond the story'],
     ['--at violation:lost-update', 'It has stale-read'],
     ['--at 1s --nth 2', '--nth counts'],
     ['--node n4', 'The nodes are n1, n2 and n3.'],
@@ -92,6 +105,20 @@ describe('assay debug', () => {
       expect(stdout).toContain(`Stopped at ${step.split(':')[0]}, `);
       expect(stderr).not.toContain('differs');
     }
+    // A run that could not be shrunk has its story only in the hunt's record.
+    const file = join(folder, 'results', id, 'run.json');
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), story: undefined }));
+    const { stdout } = await quickAssay(folder, ['debug', id, '--at', 'step:1']);
+    expect(stdout).toContain(`after step 1: ${story[0]?.replace(/^.*?: /, '')}`);
+    // Such a run may have another failure first.
+    const campaign = await openCampaign(new ResultsStore(join(folder, 'results')), 'latest');
+    for (const { smallest } of campaign.record.failures ?? [])
+      Object.assign(smallest ?? {}, { runId: id, isLater: true });
+    const lines: string[] = [];
+    printCampaign({ ...campaign, folder: campaign.folder.path }, {
+      print: (line: string) => lines.push(line),
+    } as never);
+    expect(lines.join('\n')).toMatch(/Debug: .* --at violation:stale-read/);
   });
 });
 

@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { showTime } from '../../src/core/kernel/units.js';
-import { batchOf, gdbOn, printedIn, runFollowers } from '../support/followers.js';
+import { batchOf, gdbOn, printedIn, runFollowers, TO_THE_END } from '../support/followers.js';
 import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { assay, untilOutput } from '../support/program.js';
 import { inTurn } from '../support/turns.js';
@@ -31,6 +31,13 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
 
   it('breaks in a follower in C, waits 5 s, goes on and back, and the replay has the hash of the run', async () => {
     expectThoughts(await gdbOn(await runFollowers(), EARLY, thinks('apply', 'entry->index')));
+  });
+
+  it('ends when gdb does, without playing the rest of the run', async () => {
+    const args = ['debug', 'latest', ...EARLY, '--', ...batchOf(['monitor time'])];
+    const { all, exitCode } = await assay(await runFollowers(), args);
+    expect([exitCode, timesIn(all).length]).toEqual([0, 1]);
+    expect(all).not.toContain('The replay');
   });
 
   inTurn(it.skipIf(lacksTool('go')))('does the same in Go', async () => {
@@ -150,7 +157,9 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     };
     const first = await waiting();
     await once(connect(first.port, '127.0.0.1').end('POST / HTTP/1.1\r\n\r\n$k#6b').resume(), 'close');
-    const { stdout } = await execa('gdb', batchOf([...first.commands, 'next', 'print entry->index']));
+    const { stdout } = await execa('gdb', batchOf([...first.commands, 'next', 'print entry->index', ...TO_THE_END]), {
+      reject: false,
+    });
     expect(printedIn(stdout)).toEqual(['1']);
     expect((await first.running).stdout).toContain(SAME);
 
@@ -159,7 +168,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     socket.write('+$vCont;c#a8\x03');
     await untilOutput({ all: socket }, /\$T02thread:/);
     socket.destroy();
-    expect((await second.running).stdout).toContain(SAME);
+    expect(await second.running).toMatchObject({ exitCode: 0, stdout: expect.not.stringContaining('The replay') });
   });
 
   inTurn(it)('refuses what it cannot do, and names the way out', async () => {

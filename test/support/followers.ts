@@ -43,9 +43,18 @@ export function batchOf(commands: readonly string[]): string[] {
   return ['-nx', '-batch', ...commands.flatMap((command) => ['-ex', command])];
 }
 
-/** Everything that Assay and gdb print, for the folder's latest run. */
+/** gdb stops at the end of the run, and perhaps at a crash before that. Only then does Assay compare the hashes. */
+export const TO_THE_END = ['delete', 'continue', 'continue', 'continue', 'continue'];
+
+/** Everything that Assay and gdb print, for the folder's latest run, which goes on to its end after the commands. */
 export async function gdbOn(folder: string, flags: readonly string[], commands: readonly string[]): Promise<string> {
-  const { all, exitCode } = await assay(folder, ['debug', 'latest', ...flags, '--', ...batchOf(commands)]);
+  const { all, exitCode } = await assay(folder, [
+    'debug',
+    'latest',
+    ...flags,
+    '--',
+    ...batchOf([...commands, ...TO_THE_END]),
+  ]);
   expect(exitCode, all).toBe(0);
   return all;
 }

@@ -3,19 +3,19 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { Look } from '../../run/debug/look.js';
-import { parseMoment } from '../../run/debug/moment.js';
+import { type Moment, type OfOutcome, parseMoment } from '../../run/debug/moment.js';
 import type { OtherNodes } from '../../run/debug/other-nodes.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
-import { loadReplay } from '../load-replay.js';
+import { loadDebugged } from '../load-replay.js';
 import { nextSteps } from '../output/print-stop.js';
 import { performDebug, requireReplayable } from '../perform-debug.js';
 import type { Session } from '../session.js';
 
 interface DebugFlags {
   readonly results: string;
-  readonly at?: string;
+  readonly at?: readonly string[];
   readonly node?: string;
   readonly nth?: number;
   readonly stacks?: boolean;
@@ -29,6 +29,8 @@ interface DebugFlags {
   readonly port?: number;
 }
 
+const VIOLATION = 'violation:';
+
 /** How long `--inspect` waits for a client if there is no terminal, at which somebody could end it. */
 const UNATTENDED_MS = 60_000;
 
@@ -40,6 +42,7 @@ export function addDebug(program: Command, session: Session): void {
     .option(
       '--at <moment>',
       'where to stop: 1.25s, step:3, function:NAME, log:TEXT or violation:NAME (default: the first violation)',
+      (moment: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), moment],
     )
     .option(
       '--node <node>',
@@ -72,8 +75,8 @@ export function addDebug(program: Command, session: Session): void {
     .addOption(resultsFlag())
     .action(async (run: string, command: string[], flags: DebugFlags, own: Command) => {
       refuseConflicts(flags, command);
-      const asked = parseMoment(flags);
-      const loaded = await loadReplay(run, new ResultsStore(flags.results), session, own);
+      const asked = askedMoment(flags, session);
+      const loaded = await loadDebugged(run, new ResultsStore(flags.results), session, own);
       requireReplayable(loaded);
       const { otherNodesOf } = await import('../../run/debug/other-nodes.js');
       const others = otherNodesOf({ ...loaded, run });
@@ -95,6 +98,16 @@ export function addDebug(program: Command, session: Session): void {
       // With --exec, stdout belongs to the user's command.
       await performDebug(loaded, { asked, node: flags.node, looks, isQuiet: flags.exec !== undefined }, session);
     });
+}
+
+/** The last `--at` counts. But a step that is added to a printed `--at violation:NAME` is of that violation's story. */
+function askedMoment({ at = [], ...flags }: DebugFlags, session: Session): Moment | OfOutcome {
+  const [last, ...earlier] = at.toReversed();
+  const asked = parseMoment({ ...flags, at: last });
+  const violation = asked.kind === 'step' ? earlier.find((each) => each.startsWith(VIOLATION)) : undefined;
+  for (const each of earlier)
+    if (each !== violation && each !== last) session.noteUnused(`--at ${each}`, `--at ${last} follows it`);
+  return asked.kind === 'step' ? { ...asked, name: violation?.slice(VIOLATION.length) } : asked;
 }
 
 /** Keyboards lack the prime of a twin's name, so an apostrophe stands for it. */

@@ -41,6 +41,7 @@ import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
+import { changed } from '../load-replay.js';
 import { printRun } from '../output/print-run.js';
 import { runWord } from '../output/run-word.js';
 import { withProgress } from '../output/with-progress.js';
@@ -77,20 +78,22 @@ export function addShrink(program: Command, session: Session): void {
     )
     .addOption(resultsFlag())
     .option('--json', "print the smallest run's record and the steps to it as JSON")
-    .action(async (name: string, flags: ShrinkFlags) => {
+    .action(async (name: string, flags: ShrinkFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
       const folder = store.open(name);
       const record = await folder.readRecord();
-      const found = await readFailingRun(folder, chosenFailure(record, flags.rule));
-      const { rule } = found.failure;
+      const read = await readFailingRun(folder, chosenFailure(record, flags.rule));
       const catalogue = await loadPlugins(session, async (all) => catalogueForRun(record, all));
+      const { options, flags: given } = changed(read.options, catalogue, command);
+      const found = { ...read, options, scheduled: changed(read.scheduled, catalogue, command).options };
+      const { rule } = found.failure;
       session.note(
-        `Shrinking ${folder.id} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest so far.`,
+        `Shrinking ${[folder.id, ...(given.length > 0 ? ['with', ...given] : [])].join(' ')} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest so far.`,
       );
       const steps: { name: string; runs: number; left: string }[] = [];
       const waits = mostlyWaits(traitsOf(record.options.backend, catalogue));
       // Plan the run only to fail early, with the reason, if the nodes' program is missing.
-      if (waits) await planRun(found.scheduled, catalogue);
+      if (waits || given.length > 0) await planRun(found.scheduled, catalogue);
       const trials: RunRecord[] = [];
       const cameBack = { failed: 0, runs: 0 };
       const budget = new TimeBudget({ budgetMs: flags.budget, startedMs: session.startedMs });
@@ -119,7 +122,7 @@ export function addShrink(program: Command, session: Session): void {
             end.isUnfinished = true;
           },
           // Keep the system options of the failed run, because the user chose them.
-          keptOptions: Object.keys(record.options.systemOptions),
+          keptOptions: Object.keys(options.systemOptions),
           onStep({ name: step, runs, options }) {
             const left = sizeOf(options);
             steps.push({ name: step, runs, left });

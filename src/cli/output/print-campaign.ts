@@ -22,7 +22,7 @@ import { describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
-import { nameOf } from '../../results/verdict/failure.js';
+import { nameOf, sameFailure } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
 import { decisiveVerdict, describeKnown, describeKnownRuns, offeredEntries } from '../../results/verdict/known.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
@@ -40,7 +40,7 @@ import { ownFlagName, quote, replayFileCommand } from '../../run/record/replay-c
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
-import { isUsual, pathWord, runWord } from './run-word.js';
+import { debugLine, isUsual, pathWord, runWord } from './run-word.js';
 
 /** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
@@ -225,6 +225,11 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
   const { results } = place;
   const byRuns = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs);
   const others = byRuns.slice(MOST.failures).flatMap(({ failure, signs }) => [failure, ...signs]);
+  const isReplayable = record.backends.every((backend) => traitsByName(backend).replayable);
+  const debugOf = (failure: FoundFailure, indent: string): Line => {
+    const { runId } = failure.story ?? failure.smallest ?? {};
+    return isReplayable && runId && indent + debugLine(results, runId, isOfOther(failure, runId) ? failure : undefined);
+  };
   const linesOf = (counted: CountedFailure) => {
     const { failure, signs } = counted;
     const { checker, headline, runs, firstRun, reproduced, divergence, cameBack, smallest, story } = failure;
@@ -240,9 +245,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       failure.unusual && renderUnusual(failure.unusual),
       shown?.runId && reportLine(results, shown.runId),
       shown && replayLine(shown, place),
-      shown?.runId &&
-        record.backends.every((backend) => traitsByName(backend).replayable) &&
-        `  Debug: npx assay debug ${runWord(results, shown.runId)}${!story && smallest?.isLater ? ` --at ${quote(`violation:${nameOf(failure)}`)}` : ''}`,
+      debugOf(failure, '  '),
       origin &&
         (shown?.runId === origin
           ? `  Shrink: ${shrinkCommand(failure, results, origin)}`
@@ -254,6 +257,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       ...signs.flatMap((sign) => [
         `  ${describeSign(sign, failure)}`,
         sign.smallest && `  ${replayLine(sign.smallest, place)}`,
+        debugOf(sign, '    '),
       ]),
     ];
   };
@@ -261,6 +265,14 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     ...byRuns.slice(0, MOST.failures).flatMap(linesOf),
     others.length > 0 && `\n${count(others.length, 'more violation')}: ${others.map(nameOf).join(', ')}`,
   ];
+}
+
+/** Whether the run is about another failure than this one. A run that was shrunk for the failure is not. */
+function isOfOther(failure: FoundFailure, runId: string): boolean {
+  const { smallest } = failure;
+  if (runId !== smallest?.runId) return false;
+  const shows = smallest.options.schedule?.shows;
+  return shows ? !sameFailure(failure, shows) : smallest.isLater === true;
 }
 
 /** Why the listed runs were not valid. */
@@ -277,7 +289,7 @@ function causeLines({ runs }: CampaignRecord, place: Place): Line[] {
         replayLine(shortest, place),
         verdict === 'invalid' &&
           traitsByName(shortest.backend).replayable &&
-          `  Debug: npx assay debug ${runWord(place.results, shortest.runId)}`,
+          `  ${debugLine(place.results, shortest.runId)}`,
       ]),
     causes.length > MOST.causes && `\nThe report shows ${count(causes.length - MOST.causes, 'more cause')}.`,
   ];

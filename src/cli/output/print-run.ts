@@ -1,17 +1,19 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
-import { renderVerdict } from '../../results/report/terminal.js';
+import { MOST_OTHERS, renderVerdict } from '../../results/report/terminal.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { readUnusual } from '../../results/store/unusual-file.js';
 import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
+import { failureIn, mainFindingOf, nameOf } from '../../results/verdict/failure.js';
+import { harmFirst } from '../../results/verdict/findings.js';
 import { NOT_READY } from '../../results/verdict/slow-service.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
-import { runWord } from './run-word.js';
+import { debugLine } from './run-word.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
@@ -26,9 +28,22 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
   if (folder && existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
   session.print(`Replay: ${record.replay}`);
   if (folder && record.verdict === 'invalid' && traitsByName(record.options.backend).replayable)
-    session.print(`Debug: npx assay debug ${runWord(dirname(folder.path), record.id)}`);
+    for (const line of debugLines(record, dirname(folder.path))) session.print(line);
   if (record.facts.replayDoubt !== undefined) session.print(`A replay may differ: ${record.facts.replayDoubt}.`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);
+}
+
+/** A line for each failure that the verdict tells, the one of its story first. */
+function debugLines(record: RunRecord, results: string): string[] {
+  const [main, findings] = [mainFindingOf(record), harmFirst(record)];
+  const told = record.options.schedule?.shows ? main : findings[0];
+  if (!main || !told) return [debugLine(results, record.id)];
+  const failures = new Map([told, ...findings].map(failureIn).map((failure) => [nameOf(failure), failure]));
+  return [...failures.values()]
+    .slice(0, 1 + MOST_OTHERS)
+    .map((failure, place) =>
+      debugLine(results, record.id, place === 0 && told.anomaly === main.anomaly ? undefined : failure),
+    );
 }
 
 /** Only then are the simulator's refusals a lead. A crash names those that may have caused it, and other errors have their advice. */

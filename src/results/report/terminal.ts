@@ -76,7 +76,8 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   return lines.join('\n');
 }
 
-const MOST_OTHERS = 5;
+/** How many findings the verdict names beside the one whose story it tells. */
+export const MOST_OTHERS = 5;
 
 /** Each occurrence that the lead does not tell: the first of each kind, then the second of each, and so on. */
 function untold(findings: readonly Finding[], lead: string): string[] {

@@ -55,6 +55,12 @@ export function findingOf(checks: RunRecord['checks'], wanted: Failure): Finding
   return [...findings, ...later].find((finding) => isFindingOf(wanted, finding));
 }
 
+/** The finding that a run is about: the one that its schedule shows, or else the first. */
+export function mainFindingOf({ checks, options }: Pick<RunRecord, 'checks' | 'options'>): Finding | undefined {
+  const shows = options.schedule?.shows;
+  return (shows && findingOf(checks, shows)) ?? findingsOf(checks)[0];
+}
+
 /** Whether the run has this failure, first or later. */
 export function showsFailure(run: Pick<RunRecord, 'checks'>, wanted: Failure): boolean {
   return sameFailure(wanted, firstFailureOf(run)) || findingOf(run.checks, wanted) !== undefined;

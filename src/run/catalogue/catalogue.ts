@@ -18,6 +18,7 @@ import { orUndefined } from '../../core/kernel/thrown.js';
 import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { testCommands } from '../commands/workload.js';
+import { givenBin } from './bin-option.js';
 import { parseOptions } from './parse-options.js';
 import {
   builtInFiles,
@@ -266,9 +267,10 @@ export function findSystem(
 ): System {
   const system = find('system', run.system, systems);
   const parse = () => parseOptions(`system ${system.name}`, system.options, run.systemOptions ?? {});
+  const bin = givenBin(system, run.systemOptions);
   // Wrong options are reported when a run is planned.
-  const options = dependsOnOptions(system) ? parse() : isByOptions(system) && orUndefined(parse);
-  return options ? systemWith(system, options) : system;
+  const options = dependsOnOptions(system) || bin ? parse() : isByOptions(system) && orUndefined(parse);
+  return options ? systemWith(system, options, bin) : system;
 }
 
 /** The workloads that come with a system. */

@@ -3,6 +3,7 @@ import type { OptionsSchema } from '../../core/contracts/options.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
+import { hasAddedBin } from './bin-option.js';
 
 type Given = Readonly<Record<string, unknown>>;
 
@@ -31,7 +32,11 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
     }
   }
   const parsed = schema.safeParse(withTypedValues(schema, withNamedUnits(schema, given)));
-  if (parsed.success) return parsed.data;
+  if (parsed.success) {
+    // `findSystem` has put that file in the place of the program.
+    if (hasAddedBin(schema)) delete parsed.data.bin;
+    return parsed.data;
+  }
   const issue = parsed.error.issues[0];
   const name = String(issue?.path[0] ?? '');
   const choices = issue?.code === 'invalid_value' ? issue.values.map(String) : [];

@@ -5,8 +5,10 @@ import { withOptions } from '../../core/contracts/adapter/by-options.js';
 import { withRoomForTraitors } from '../../core/contracts/adapter/byzantine.js';
 import type { System } from '../../core/contracts/system.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { importModule } from '../../core/modules/import-module.js';
 import { defineSystem, type SystemDefinition } from '../../systems/plugin/define-system.js';
+import { withBinOption, withProgram } from './bin-option.js';
 
 /** The kinds of plugins, named as their folders are. */
 export const PLUGIN_KINDS = ['systems', 'workloads', 'nemeses'] as const;
@@ -56,12 +58,16 @@ export function stem(file: string): string {
 /** Each plugin that was loaded, with its file. */
 const sources = new Map<object, string>();
 
+/** Each system that a file exports, with the options that Assay adds. */
+const offered = new WeakMap<Plugin, System>();
+
 /** The system from which {@link systemWith} made a copy. */
 const originals = new WeakMap<object, object>();
 
-/** The system as it is with these parsed options. It counts as coming from the same file. */
-export function systemWith(system: System, options: unknown): System {
-  const copy = withRoomForTraitors(withOptions(system, options), options);
+/** The system as it is with these parsed options, and with `--bin`. It counts as coming from the same file. */
+export function systemWith(system: System, options: unknown, bin?: string): System {
+  const computed = withRoomForTraitors(withOptions(system, options), options);
+  const copy = bin === undefined ? computed : withProgram(computed, bin);
   if (copy !== system) originals.set(copy, system);
   return copy;
 }
@@ -108,9 +114,10 @@ export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin
     const wayOut = (error instanceof AssayError && error.wayOut) || 'Fix the file, or move it out of this folder.';
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
-  const plugin = asPlugin(exported, path, kind);
+  const written = asPlugin(exported, path, kind);
+  const plugin = kind === 'systems' ? getOrAdd(offered, written, () => withBinOption(written as System)) : written;
   // Keep the first file: a user's file may re-export a built-in plugin, which still counts as built in.
-  if (!sources.has(plugin)) sources.set(plugin, path);
+  for (const each of [plugin, written]) if (!sources.has(each)) sources.set(each, path);
   return plugin;
 }
 

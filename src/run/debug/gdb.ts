@@ -5,11 +5,10 @@ import { type Micros, showTime } from '../../core/kernel/units.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
 import type { News } from '../../guests/linux/gdb/driver.js';
-import { type GdbOptions, GdbSession } from '../../guests/linux/gdb/session.js';
+import { type GdbOptions, GdbSession, type Wish } from '../../guests/linux/gdb/session.js';
 import { type NativeProcess, signalName } from '../../guests/linux/process.js';
-import type { RunRecord } from '../../results/store/run-record.js';
 import { describeComparison } from './comparison.js';
-import { type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
+import { type Ending, type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
 
 export interface GdbFlags extends Omit<GdbOptions, 'program'> {
   /** `NODE` or `NODE:PROGRAM`. */
@@ -23,7 +22,7 @@ interface Output {
   note(line: string): void;
 }
 
-/** `--gdb`: gives a node to gdb at the moment, and follows it to the end of the run. */
+/** `--gdb`: gives a node to gdb at the moment, and follows it until gdb leaves or the run ends. */
 export class GdbLook implements Look {
   private readonly id: string;
   private readonly streamHash: string | undefined;
@@ -35,10 +34,10 @@ export class GdbLook implements Look {
   private ending: string | undefined;
   private downUs: Micros | undefined;
   private hasBegun = false;
-  /** Whether the session waits for the next replay, and must hear no more of this one. */
+  /** Whether the session has ended or waits for the next replay, and must hear no more of this one. */
   private isLeaving = false;
   private failure: { readonly error: unknown } | undefined;
-  private record: RunRecord | undefined;
+  private record: Ending | undefined;
 
   constructor(
     { target, streamHash, ...options }: GdbFlags,
@@ -105,7 +104,7 @@ export class GdbLook implements Look {
     this.tell({ kind: 'end' });
   }
 
-  onEnd(record: RunRecord | undefined): void {
+  onEnd(record: Ending | undefined): void {
     if (this.failure) throw this.failure.error;
     this.record = record;
     if (record) this.tell({ kind: 'over' });
@@ -116,7 +115,7 @@ export class GdbLook implements Look {
     if (this.record && this.hasBegun) this.output.print(this.compared(this.record));
   }
 
-  private compared(record: RunRecord): string {
+  private compared(record: Ending): string {
     const { changedAt } = this.session;
     const why = changedAt ? `you changed ${this.id} at ${changedAt}` : '`assay replay` tells whether gdb is the cause';
     return describeComparison(record, this.streamHash, why);
@@ -140,10 +139,11 @@ export class GdbLook implements Look {
     if (!this.isLeaving) this.obey(this.session.tell(news));
   }
 
-  private obey(wish: 'on' | 'again'): void {
+  private obey(wish: Wish): void {
     if (wish === 'on') return;
     this.isLeaving = true;
-    this.replay?.again([this]);
+    if (wish === 'end') this.replay?.end();
+    else this.replay?.again([this]);
   }
 
   /** A pause comes within a turn, which must not get an error. */

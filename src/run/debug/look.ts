@@ -34,10 +34,13 @@ export interface Look {
   /** Called at the end of the run, while the nodes are still there. */
   beforeEnd?(): void;
   /** Called after each replay. It has a record if it went on to the end of the run. */
-  onEnd?(record: RunRecord | undefined): void;
+  onEnd?(record: Ending | undefined): void;
   /** Called once, after the last replay, also if that has failed. */
   close?(): Promise<void>;
 }
+
+/** How a whole replay has ended. The doctor's steps have no hash and no verdict. */
+export type Ending = Partial<Pick<RunRecord, 'streamHash' | 'error' | 'verdict'>>;
 
 /** Lets the nodes go on without clients and new faults, until `isDone` or for `mostUs`. */
 export type RunAlone = (isDone: () => boolean, mostUs: Micros) => void;

@@ -6,8 +6,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, parseDurationMs, showTime } from '../../core/kernel/units.js';
 import { isTwin } from '../../core/ports/traitors.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { failureIn, findingOf, nameOf, sameName } from '../../results/verdict/failure.js';
+import { failureIn, mainFindingOf, nameOf, sameName } from '../../results/verdict/failure.js';
 import { type Finding, findingsOf, provenAtUs } from '../../results/verdict/findings.js';
+import { printedStory, type ToldStory } from './printed-story.js';
 
 /** Where a replay is to stop. `why` and `nodes` are as in a `Stop`. */
 export type Moment =
@@ -28,12 +29,14 @@ export type Moment =
 /** A moment that only the outcome of the run can tell. */
 export type OfOutcome =
   | { readonly kind: 'failure'; readonly name?: string }
-  | { readonly kind: 'step'; readonly step: number };
+  /** `name` is the violation whose story is meant. */
+  | { readonly kind: 'step'; readonly step: number; readonly name?: string | undefined };
 
 /** What a whole run has shown. */
 export interface Outcome {
   readonly record: RunRecord;
   readonly crashes: readonly CrashEvent[];
+  readonly stories?: readonly ToldStory[];
 }
 
 /** Reports round times to milliseconds. Everything that they show at a time has happened this much after it. */
@@ -46,7 +49,15 @@ const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME,
  *
  * @throws AssayError `bad-argument`
  */
-export function parseMoment({ at, node, nth }: { at?: string; node?: string; nth?: number }): Moment | OfOutcome {
+export function parseMoment({
+  at,
+  node,
+  nth,
+}: {
+  at?: string | undefined;
+  node?: string;
+  nth?: number;
+}): Moment | OfOutcome {
   const [, kind, text = ''] = /^(step|function|log|violation):(.+)$/s.exec(at ?? '') ?? [];
   if (kind === 'function' || kind === 'log') {
     if (node === undefined || !isTwin(node)) return { kind, text, node, nth: nth ?? 1 };
@@ -69,7 +80,21 @@ export function parseMoment({ at, node, nth }: { at?: string; node?: string; nth
 
 /** @throws AssayError `bad-argument` if the run has no such step or violation */
 export function momentIn(outcome: Outcome, asked: OfOutcome): Moment {
-  return asked.kind === 'step' ? stepOf(outcome, asked.step) : failureOf(outcome, asked.name);
+  const named = asked.name === undefined ? undefined : findingNamed(outcome.record, asked.name);
+  return asked.kind === 'step' ? stepOf(outcome, asked.step, named) : failureOf(outcome, named);
+}
+
+/**
+ * The moment without the outcome of a run. The doctor's steps have none: they end when one has failed.
+ *
+ * @throws AssayError `bad-argument` for a step or a violation
+ */
+export function momentWithoutRun(asked: Moment | OfOutcome): Moment {
+  if (asked.kind !== 'step' && asked.kind !== 'failure') return asked;
+  if (asked.kind === 'failure' && asked.name === undefined)
+    return { kind: 'end', why: 'where the doctor has stopped', nodes: [] };
+  const wayOut = 'Leave out --at, or give a time (1.25s), function:NAME or log:TEXT.';
+  throw new AssayError('bad-argument', "the doctor's steps have no story and no violation", wayOut);
 }
 
 function findingNamed({ checks }: RunRecord, name: string): Finding {
@@ -84,11 +109,9 @@ function findingNamed({ checks }: RunRecord, name: string): Finding {
   throw new AssayError('bad-argument', `the run has no violation "${name}"`, wayOut);
 }
 
-function failureOf({ record, crashes }: Outcome, name?: string): Moment {
-  const { options, checks, error, verdict } = record;
+function failureOf({ record, crashes }: Outcome, finding = mainFindingOf(record)): Moment {
+  const { error, verdict } = record;
   const hasError = error !== undefined;
-  const shown = options.schedule?.shows && findingOf(checks, options.schedule.shows);
-  const finding = name === undefined ? (shown ?? findingsOf(checks)[0]) : findingNamed(record, name);
   if (!finding) {
     const why = error
       ? `where the run ended with an error: ${error.message.split('\n', 1)[0]}`
@@ -110,23 +133,39 @@ function atCrash(crash: CrashEvent, all: readonly CrashEvent[], why: string): Mo
   return { kind: 'crash', crash, afterUs: Math.max(-1, ...earlier.map(({ timeUs }) => timeUs)), why };
 }
 
-function stepOf(outcome: Outcome, step: number): Moment {
-  const { story, id } = outcome.record;
-  if (!story) {
-    const wayOut = `Only a shrunk failure has one: assay shrink ${id}. Or give a time: --at 1.25s.`;
-    throw new AssayError('bad-argument', `--at step:${step} needs a story, and this run has none`, wayOut);
+function stepOf(outcome: Outcome, step: number, wanted: Finding | undefined): Moment {
+  const story = printedStory(outcome.record, outcome.stories ?? [], wanted);
+  if (!story?.steps.length) {
+    const message = `--at step:${step} needs a story, and this run has none`;
+    throw new AssayError('bad-argument', message, 'Only a violation has one. Give a time: --at 1.25s.');
   }
-  if (step > story.length) {
-    const message = `--at step:${step} is beyond the story, which has ${count(story.length, 'step')}`;
-    throw new AssayError('bad-argument', message, `Give a step from 1 to ${story.length}.`);
+  const { steps, finding } = story;
+  if (step > steps.length) {
+    const message = `--at step:${step} is beyond the story, which has ${count(steps.length, 'step')}`;
+    throw new AssayError('bad-argument', message, `Give a step from 1 to ${steps.length}.`);
   }
-  const [, seconds, text = ''] = /^([\d.]+) s: (.*?)\.?$/s.exec(story[step - 1] ?? '') ?? [];
-  if (step === story.length || seconds === undefined) return failureOf(outcome);
-  const timeUs = Math.round(Number(seconds) * 1e6);
+  const provenUs = provenAtUs(finding.anomaly);
+  const { timeUs, text } = parseStep(steps[step - 1] as string, provenUs);
+  if (timeUs === undefined || (step === steps.length && showTime(timeUs) === showTime(provenUs)))
+    return failureOf(outcome, finding);
   const nodes = [...new Set(text.match(/\bn\d+\b/g))];
   const crash = outcome.crashes.find((each) => showTime(each.timeUs) === showTime(timeUs) && each.node === nodes[0]);
   if (crash) return atCrash(crash, outcome.crashes, `at step ${step}: ${text}`);
   return { kind: 'time', timeUs: timeUs + ROUNDING_US, why: `after step ${step}: ${text}`, nodes };
+}
+
+/**
+ * When a step has happened: at the time or the end of the period with which it begins, or else at the latest time that
+ * it names before the violation. A step without such a time explains the violation.
+ */
+function parseStep(sentence: string, provenUs: Micros): { timeUs: Micros | undefined; text: string } {
+  const [line = ''] = sentence.split('\n', 1);
+  const [, period, text = line] = /^(\d+\.\d{3} s[^:]{0,30}): (.*)/.exec(line) ?? [];
+  const named = [...(period ?? line).matchAll(/\b(\d+\.\d{3}) s\b/g)].map(([, seconds]) =>
+    Math.round(Number(seconds) * 1e6),
+  );
+  const times = period ? named : named.filter((timeUs) => timeUs + ROUNDING_US < provenUs);
+  return { timeUs: times.length > 0 ? Math.max(...times) : undefined, text };
 }
 
 /** The flag that stops a replay after all that a report shows at this time: `--at 1.250s`. */

@@ -12,11 +12,14 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
 import { joinListeners } from '../record/listeners.js';
-import type { Look, Replay, Stop } from './look.js';
+import type { Ending, Look, Replay, Stop } from './look.js';
 import { atFlag, type Moment } from './moment.js';
 import { MomentWatch } from './moment-watch.js';
 
-type Environment = Pick<RunEnvironment, 'catalogue' | 'limits' | 'onProgress'>;
+interface Environment extends Pick<RunEnvironment, 'catalogue' | 'limits' | 'onProgress'> {
+  /** What is replayed. Default: a run. */
+  readonly perform?: ((options: RunOptions, environment: RunEnvironment) => Promise<Ending>) | undefined;
+}
 
 /**
  * Replays a run up to a moment and shows it to the looks, in their order. It stores nothing.
@@ -57,9 +60,12 @@ class WatchedReplay implements Onlooker, Replay {
   ) {}
 
   /** Returns the replay that a look has asked for next. */
-  async play(options: RunOptions, environment: Environment): Promise<WatchedReplay | undefined> {
+  async play(
+    options: RunOptions,
+    { perform = executeRun, ...environment }: Environment,
+  ): Promise<WatchedReplay | undefined> {
     const { moment, looks } = this;
-    const record = await executeRun(options, {
+    const record = await perform(options, {
       ...environment,
       ...joinListeners(...looks.map(({ listeners }) => listeners), {
         onLogLine: (_, node, line) => this.watch?.onLogLine(node, line),

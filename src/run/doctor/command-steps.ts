@@ -33,7 +33,7 @@ export async function tryCommands(
     const output = record.checks.find(({ checker }) => checker === TEST_COMMANDS)?.anomalies[0];
     const detail =
       record.error?.message ?? [leadOf(record).join(' '), ...(output?.brief ?? output?.story ?? [])].join('\n');
-    report({ name, ...scratch.keep(record.id, failed(detail, record.error?.wayOut)) });
+    report({ name, ...scratch.keepRun(record, failed(detail, record.error?.wayOut)) });
     return true;
   };
 
@@ -65,7 +65,7 @@ export async function tryCommands(
       const [ending = 'was not run, because another command took too long'] = end?.error?.split('\n') ?? [];
       if (end?.kind === 'ok') report({ name, ...ok(`it exited with 0 on ${end.value}`) });
       else if (!hasFault)
-        report({ name, ...scratch.keep(record.id, unknown(`it ${ending}`, 'Each command must end by itself.')) });
+        report({ name, ...scratch.keepRun(record, unknown(`it ${ending}`, 'Each command must end by itself.')) });
     }
     if (hasFailed([...ends.values()].find(({ kind }) => kind === 'fail')?.key ?? 'commands', record)) return;
   }

@@ -1,4 +1,4 @@
-import type { Cluster, ClusterOptions } from '../../backends/cluster.js';
+import type { Cluster } from '../../backends/cluster.js';
 import { agreedLeader, describeAnswers } from '../../backends/docker/readiness.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { unreadFields } from '../../core/contracts/adapter/complete-system.js';
@@ -9,14 +9,16 @@ import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { Random } from '../../core/kernel/random.js';
-import { usFromMs } from '../../core/kernel/units.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
+import { writeExamination } from '../../results/store/examination.js';
 import { ResultsStore, timeStamp } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { findSystem } from '../catalogue/catalogue.js';
 import { ClientProgram } from '../client-program/client-program.js';
 import { type ClientFailure, describeFailure, WAYS_OUT } from '../client-program/failures.js';
+import type { Ending } from '../debug/look.js';
 import type { RunEnvironment } from '../environment.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../plan/defaults.js';
 import { planRun, type RunPlan, reportsLeader, workloadsFor } from '../plan/plan-run.js';
@@ -39,7 +41,8 @@ type Trial = readonly [name: string, perform: (patient: Patient) => Promise<Find
 
 /**
  * Tries an adapter step by step on one cluster, and stops at the first step that fails. It looks for mistakes in the
- * adapter, not for bugs in the system. The environment's `store` gets the logs of a step that went wrong.
+ * adapter, not for bugs in the system. The environment's `store` gets the logs of a step that went wrong,
+ * and what `assay debug` needs to repeat it.
  *
  * @throws AssayError for an unknown system or bad options
  */
@@ -64,20 +67,34 @@ export async function examineAdapter(
     report({ name: 'start', ...findingOf(error) });
   });
   if (!plan) return steps;
-  const scratch = new Scratch(environment.store);
+  const scratch = new Scratch(environment.store, plan.traits.replayable);
   try {
     const tryOwnTests = () => tryCommands(options, { ...environment, scratch }, report);
     if (runsCommands(plan)) return await tryOwnTests().then(() => steps);
     const name = `${timeStamp(new Date())}-doctor-${system.name}`;
-    const { path: folder } = new ResultsStore(scratch.path).create(name);
-    const { tried, failure } = await examineCluster(plan, { signal: environment.signal, folder }, report);
+    const folder = new ResultsStore(scratch.path).create(name);
+    const { signal } = environment;
+    const { tried, failure, endUs } = await examineCluster(plan, { signal, folder: folder.path }, report);
+    if (failure && endUs !== undefined) writeExamination(folder, { options: plan.options, step: failure.name, endUs });
     const others = system.offers.filter((f) => !tried.includes(f));
-    if (failure) report({ name: failure.name, ...scratch.keep(name, failure) });
+    if (failure) report({ name: failure.name, ...scratch.keep(name, failure, endUs !== undefined) });
     else await tryOtherOperations(plan, others, { ...environment, scratch }, report);
     if (system.testCommands && steps.every(({ result }) => result !== 'failed')) await tryOwnTests();
     return steps;
   } finally {
     scratch[Symbol.dispose]();
+  }
+}
+
+/** Takes the steps on the doctor's first cluster again, for `assay debug`. In the simulator they go the same way. */
+export async function repeatExamination(options: RunOptions, environment: RunEnvironment): Promise<Ending> {
+  const plan = await planRun(options, environment.catalogue);
+  try {
+    const { failure, endUs } = await examineCluster(plan, environment, () => {});
+    return failure && endUs === undefined ? { error: { code: 'harness', message: failure.detail } } : {};
+  } catch (error) {
+    if (environment.signal.aborted) return {};
+    throw error;
   }
 }
 
@@ -100,15 +117,19 @@ function examineFields(system: System, workload: string | undefined): Finding[] 
   return findings.length > 0 ? findings : [ok(`all are understood${untested.join('')}`)];
 }
 
+type Surroundings = Pick<RunEnvironment, 'signal' | 'onlooker' | 'onLogLine' | 'awaitedFunctions'> & {
+  readonly folder?: string;
+};
+
 /**
- * @returns the operations that it has tried, and the step that failed. That one is not reported, because the logs are
- * complete only when the cluster is gone.
+ * @returns the operations that it has tried, the step that failed, and the time at the end if there was a cluster. The
+ * failed step is not reported, because the logs are complete only when the cluster is gone.
  */
 async function examineCluster(
   given: RunPlan,
-  { signal, folder }: Pick<ClusterOptions, 'signal'> & { readonly folder: string },
+  { signal, folder, onlooker, onLogLine, awaitedFunctions }: Surroundings,
   report: (step: Step) => void,
-): Promise<{ tried: string[]; failure: Step | undefined }> {
+): Promise<{ tried: string[]; failure: Step | undefined; endUs: Micros | undefined }> {
   const troubles: string[] = [];
   const plugins = new PluginWatch((error) => troubles.push(error.message));
   const plan = plugins.watching(given);
@@ -121,6 +142,7 @@ async function examineCluster(
   let step = 'start';
   let failure: Step | undefined;
   let cluster: Cluster | undefined;
+  let endUs: Micros | undefined;
   let program: ClientProgram | undefined;
   const clientFailures: ClientFailure[] = [];
   try {
@@ -129,6 +151,10 @@ async function examineCluster(
       systemOptions,
       signal,
       folder,
+      onlooker,
+      onLogLine,
+      awaitedFunctions,
+      seesFunctions: awaitedFunctions !== undefined,
       nodes: runNodes(options),
       workload: options.workload,
       random: new Random(options.seed),
@@ -167,9 +193,10 @@ async function examineCluster(
     if (error instanceof NeedsContainer || signal.aborted) throw error;
     failure ??= { name: step, ...findingOf(plugins.blame(error)) };
   } finally {
+    endUs = cluster?.clock.nowUs();
     program?.stop();
     await cluster?.[Symbol.asyncDispose]();
-    program?.saveLog({ folder, onWriteError: () => {} });
+    if (folder !== undefined) program?.saveLog({ folder, onWriteError: () => {} });
   }
   if (plugins.ignored.size > 0) {
     const detail = [...plugins.ignored].join('\n');
@@ -177,7 +204,7 @@ async function examineCluster(
   }
   // Some crashes show only in the logs, which a backend reads when it stops.
   if (troubles[0]) failure ??= { name: 'stop', ...failed(troubles[0], undefined) };
-  return { tried, failure };
+  return { tried, failure, endUs };
 }
 
 function trialsOf({ hasRegisters, plan }: Patient, traitors: Ability): Trial[] {

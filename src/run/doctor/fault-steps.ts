@@ -7,7 +7,7 @@ import { type Call, describeCall, type Patient } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 const OUTCOMES = { ok: 'ok', fail: 'surely not executed', info: 'unknown' } as const;
-const NOT_SERVING = 'The cluster did not serve again after the fault. If it needs longer, raise --recovery.';
+const NOT_SERVING = 'The cluster was stuck after the fault: it did not serve again within the time of --recovery.';
 const ASK_THE_NODE = 'If a request has `node`, ask that node. Otherwise no audit sees what a single node has lost.';
 
 /** Sends an update to each node of a healthy cluster. Those that do not lead may refuse it. */

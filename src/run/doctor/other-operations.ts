@@ -63,6 +63,6 @@ async function tryWorkload(
   }
   const again = `Repeat the run: ${record.replay}`;
   const lead = leadOf(record).join(' ');
-  if (record.verdict === 'invalid' || record.error) return scratch.keep(record.id, failed(lead, again));
-  return scratch.keep(record.id, unknown(f === undefined ? lead : `no ${f} succeeded: ${errors.get(f)}`, again));
+  if (record.verdict === 'invalid' || record.error) return scratch.keepRun(record, failed(lead, again));
+  return scratch.keepRun(record, unknown(f === undefined ? lead : `no ${f} succeeded: ${errors.get(f)}`, again));
 }

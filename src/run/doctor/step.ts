@@ -11,6 +11,8 @@ export interface Step {
   readonly wayOut?: string | undefined;
   /** The folder with the nodes' logs, for a step that has failed or is unknown. */
   readonly logs?: string | undefined;
+  /** The folder of the same cluster, if `assay debug` can replay it. */
+  readonly debug?: string | undefined;
 }
 
 export type Finding = Omit<Step, 'name'>;

@@ -1,8 +1,10 @@
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { episodesIn, type RunOptions, runOptionsSchema } from '../../results/store/run-record.js';
+import { givenBin } from '../catalogue/bin-option.js';
 import { asWritten } from '../catalogue/parse-options.js';
 
 /** Shortest operation timeout, by network: a shorter one ends operations that a correct cluster would answer. */
@@ -21,6 +23,7 @@ export function validateRunOptions(
   { virtualTime } = traitsByName(options.backend),
 ): void {
   requireWellFormed(options);
+  if (givenBin(system, options.systemOptions) !== undefined) requireProgram(system, options.backend, virtualTime);
   byzantinePromiseOf(system, systemOptions, options.nodes);
   const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
   if (options.heal === 'majority-first' && !virtualTime) {
@@ -49,6 +52,15 @@ export function validateRunOptions(
     `option "${option}" of system ${system.name} cannot be ${value}: ${reason}`,
     'See `assay list` for the options and their defaults.',
   );
+}
+
+/** Otherwise a run with `--bin` would pass for a test of a file that it has never started. */
+function requireProgram(system: System, backend: string, virtualTime: boolean): void {
+  const { guest, program } = nodeTraitsOf(system);
+  if (program || (guest && virtualTime)) return;
+  const why = guest ? `${backend} does not run it` : 'it has none with these options';
+  const wayOut = guest ? 'Give --backend sim, or leave out --bin.' : 'Leave out --bin.';
+  throw new AssayError('bad-option', `--bin replaces the \`program\` of ${system.name}, but ${why}`, wayOut);
 }
 
 /** Validates the options, because library callers can pass any values. The command line has checked its own. */

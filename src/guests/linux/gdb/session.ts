@@ -25,6 +25,9 @@ export interface Beginning {
   readonly thread: number | undefined;
 }
 
+/** Whether the replay goes `on`, starts `again`, or is to `end`, because gdb has left. */
+export type Wish = 'on' | 'again' | 'end';
+
 /** One gdb on one node, through as many replays as it takes. Its calls block while the program stands still. */
 export class GdbSession {
   private readonly gdb: string | undefined;
@@ -59,8 +62,7 @@ export class GdbSession {
     return this.server?.changedAt;
   }
 
-  /** Returns whether the replay goes `on`, or starts `again`. */
-  begin({ native, life, thread }: Beginning, surroundings: Surroundings): 'on' | 'again' {
+  begin({ native, life, thread }: Beginning, surroundings: Surroundings): Wish {
     const { connection } = this;
     const { node } = surroundings;
     invariant(connection, () => 'the session is not open');
@@ -74,11 +76,11 @@ export class GdbSession {
     return this.tell({ kind: 'moment' });
   }
 
-  tell(news: News): 'on' | 'again' {
+  tell(news: News): Wish {
     const next = this.active?.journey.next(news);
     if (!next?.done) return next?.value ?? 'on';
     this.abandon();
-    if (next.value) return 'on';
+    if (next.value) return 'end';
     throw new AssayError('bad-argument', 'gdb has ended before it reached the node', 'Check its arguments after `--`.');
   }
 

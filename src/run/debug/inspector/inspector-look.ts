@@ -8,8 +8,8 @@ import { GuestNode } from '../../../guests/hosting/guest-node.js';
 import { InspectedScript } from '../../../guests/javascript/inspected-script.js';
 import { type InspectorOrder, obeyInspectorOrder, pauseWith } from '../../../guests/javascript/inspector-orders.js';
 import { ScriptProcess } from '../../../guests/javascript/process.js';
-import type { RunRecord } from '../../../results/store/run-record.js';
 import { describeComparison } from '../comparison.js';
+import type { Ending } from '../look.js';
 import { type Look, linuxProcessOf, type Replay, type Stop } from '../look.js';
 import { waitAtMost } from './deadline.js';
 
@@ -37,7 +37,7 @@ interface Target {
 export class InspectorLook implements Look {
   private readonly scripts = new Map<NodeId, InspectedScript>();
   private target: Target | undefined;
-  private record: RunRecord | undefined;
+  private record: Ending | undefined;
 
   constructor(
     private readonly flags: InspectorFlags,
@@ -75,7 +75,7 @@ export class InspectorLook implements Look {
     replay.goOn();
   }
 
-  onEnd(record: RunRecord | undefined): void {
+  onEnd(record: Ending | undefined): void {
     this.record = record;
   }
 

@@ -7,11 +7,11 @@ import type { System } from '../../../../src/core/contracts/system.js';
 import { AssayError } from '../../../../src/core/kernel/errors.js';
 import { Inspector } from '../../../../src/guests/linux/inspect/inspector.js';
 import type { NativeProcess } from '../../../../src/guests/linux/process.js';
-import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
+import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { execLook } from '../../../../src/run/debug/exec.js';
 import { filesLook } from '../../../../src/run/debug/files/files-look.js';
-import { type Look, linuxProcessOf, type Stop } from '../../../../src/run/debug/look.js';
+import { type Ending, type Look, linuxProcessOf, type Stop } from '../../../../src/run/debug/look.js';
 import { type Moment, momentIn, parseMoment } from '../../../../src/run/debug/moment.js';
 import { playedOutcome } from '../../../../src/run/debug/outcome.js';
 import { replayTo } from '../../../../src/run/debug/watched-replay.js';
@@ -60,7 +60,7 @@ async function stopAt(moment: Moment, options: RunOptions) {
 async function lookAndGoOn(moment: Moment, options: RunOptions) {
   const folder = join(temporaryFolder(), 'files');
   const lines: string[] = [];
-  let record: RunRecord | undefined;
+  let record: Ending | undefined;
   const goOn: Look = {
     atMoment: (_, replay) => replay.goOn(),
     onEnd(whole) {

@@ -1,0 +1,30 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { parseEditedJson } from './edited-json.js';
+import type { ResultsStore, RunFolder } from './results.js';
+import { runOptionsSchema } from './run-record.js';
+
+const FILE = 'doctor.json';
+
+const examinationSchema = z.object({ options: runOptionsSchema, step: z.string(), endUs: z.number() });
+
+/** What it takes to repeat the steps of `assay doctor NAME`, of which `step` failed, and when they ended. */
+export type Examination = z.output<typeof examinationSchema>;
+
+export function writeExamination(folder: RunFolder, examination: Examination): void {
+  folder.write(FILE, `${JSON.stringify(examination, null, 2)}\n`);
+}
+
+/**
+ * The examination with this id or path, or `latest` if it is the newest result. Undefined if the name means none.
+ *
+ * @throws AssayError `bad-file`
+ */
+export async function readExamination(store: ResultsStore, name: string): Promise<Examination | undefined> {
+  const file = [name, join(store.path, name)].map((path) => join(path, FILE)).find(existsSync);
+  if (file === undefined) return undefined;
+  const wayOut = 'Run `assay doctor` again.';
+  return parseEditedJson(file, await readFile(file, 'utf8'), examinationSchema, { what: 'an examination', wayOut });
+}

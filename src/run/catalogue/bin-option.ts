@@ -1,0 +1,31 @@
+import { z } from 'zod';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { OptionsSchema } from '../../core/contracts/options.js';
+import type { System } from '../../core/contracts/system.js';
+
+/** The option `bin` that Assay adds. The adapter never sees it, and may so pass all its options on to its server. */
+const BIN = z.string().min(1).optional().describe("another build of the nodes' program: a path, or a command in PATH");
+
+/** Adds the option `bin` if the nodes have a `program`, unless the adapter has an option of that name. */
+export function withBinOption(system: System): System {
+  const { guest, program } = nodeTraitsOf(system);
+  if (!(guest ?? program) || 'bin' in system.options.shape) return system;
+  return { ...system, options: system.options.safeExtend({ bin: BIN }) };
+}
+
+export function hasAddedBin({ shape }: OptionsSchema): boolean {
+  return shape.bin === BIN;
+}
+
+/** The file that these unparsed options put in the place of the adapter's program. */
+export function givenBin({ options }: System, given: Readonly<Record<string, unknown>> = {}): string | undefined {
+  return hasAddedBin(options) && typeof given.bin === 'string' ? given.bin : undefined;
+}
+
+/** The system whose nodes run this file, with the same arguments. */
+export function withProgram(system: System, file: string): System {
+  const { guest, program } = nodeTraitsOf(system);
+  if (guest) return { ...system, node: { ...system.node, program: file } as System['node'] };
+  if (!program) return system;
+  return { ...system, node: { ...program, program: (options) => ({ ...program.program(options), file }) } };
+}
