@@ -9,8 +9,11 @@ const BIN = z.string().min(1).optional().describe("another build of the nodes' p
 /** Adds the option `bin` if the nodes have a `program`, unless the adapter has an option of that name. */
 export function withBinOption(system: System): System {
   const { guest, program } = nodeTraitsOf(system);
-  if (!(guest ?? program) || 'bin' in system.options.shape) return system;
-  return { ...system, options: system.options.safeExtend({ bin: BIN }) };
+  const { options } = system;
+  if (!(guest ?? program) || 'bin' in options.shape) return system;
+  // The schema may come from the user's own zod. Before 4.1, that lacks `safeExtend`, and `extend` drops refinements.
+  const extended = options.clone?.({ ...options.def, shape: { ...options.shape, bin: BIN } });
+  return extended ? { ...system, options: extended } : system;
 }
 
 export function hasAddedBin({ shape }: OptionsSchema): boolean {
