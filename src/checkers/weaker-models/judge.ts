@@ -1,4 +1,3 @@
-import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Deadline } from '../linearizability-checker/budget/deadline.js';
 import { inBudget, OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import type { Model, Operation } from '../linearizability-checker/model.js';
@@ -255,7 +254,12 @@ export class Judge<State, Input, Output> {
 
   /** Translates an order to the caller's indices. Cached, because one order may answer several questions. */
   private toCallerIndices({ sources }: SessionHistory<Input, Output>, order: readonly number[]): readonly number[] {
-    return getOrAdd(this.callerOrders, order, () => order.map((op) => sources[op] as number));
+    let told = this.callerOrders.get(order);
+    if (told === undefined) {
+      told = order.map((op) => sources[op] as number);
+      this.callerOrders.set(order, told);
+    }
+    return told;
   }
 
   private undecided(exhausted: boolean): string {
