@@ -261,7 +261,7 @@ function verdictsBeside(stage: Stage, ...checkers: string[]): string[] {
         kind: 'any',
         title: '',
         story: [],
-        operations: [{}],
+        operations: [{ process: 0, invokeUs: 0 }],
         fromUs: checker === 'availability' ? 1.2e6 : 0,
         toUs: 9e6,
       },
