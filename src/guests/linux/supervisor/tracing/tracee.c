@@ -5,7 +5,8 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
-#define TURNS_ON_ONE_PROCESSOR 256
+// If it were much longer, two jobs would often wait for one processor while another is idle.
+#define TURNS_ON_ONE_PROCESSOR 16
 
 static int processor = -1;
 
