@@ -67,7 +67,8 @@ const WRITE_MS = 5000;
 
 /** The most time that such writes take. The page of a program with thousands of functions is written less often. */
 const WRITING_SHARE = 0.01;
-/** A write may seem to have taken hours, if the machine was suspended during it. */
+
+/** A write seems to have taken hours if the command was stopped during it, as by Ctrl-Z. */
 const LONGEST_WRITE_PAUSE_MS = 60_000;
 
 /**
@@ -436,10 +437,11 @@ class Loop {
   private write(): void {
     const { folder, record, strategy, environment } = this;
     record.wallMs = this.elapsedMs();
-    const [writing, beganMs] = [new Stopwatch(), Date.now()];
+    const writing = new Stopwatch();
     record.progress = writeCampaign(folder, record, strategy.rules, environment.store).progress;
-    addTime(record, writing.read());
-    const pauseMs = Math.min(LONGEST_WRITE_PAUSE_MS, (Date.now() - beganMs) / WRITING_SHARE);
+    const spent = writing.read();
+    addTime(record, spent);
+    const pauseMs = Math.min(LONGEST_WRITE_PAUSE_MS, (spent.assay ?? 0) / WRITING_SHARE);
     this.dueMs = Date.now() + Math.max(WRITE_MS, pauseMs);
   }
 }
