@@ -15,14 +15,14 @@ import { flagsOfStoredSystem, givenSystemOptions } from './flags/system-flags.js
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';
 
-interface Changed {
+interface GivenOptions {
   readonly catalogue: Catalogue;
   /** The flags that have replaced options of the system, such as `--bin ./fixed`. */
   readonly flags: readonly string[];
 }
 
 /** What it takes to play a stored run or a schedule file again. */
-export type LoadedReplay = Changed &
+export type LoadedReplay = GivenOptions &
   (
     | { readonly kind: 'schedule'; readonly options: ScheduledRun; readonly folder: RunFolder | undefined }
     | { readonly kind: 'run'; readonly options: RunOptions; readonly earlier: RunRecord; readonly folder: RunFolder }
@@ -46,12 +46,12 @@ export async function loadReplay(
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
     const folder = 'id' in beside ? new RunFolder(dirname(name)) : undefined;
-    return { kind: 'schedule', ...changed(options, catalogue, command), folder };
+    return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), folder };
   }
   const folder = store.open(name);
   const earlier = await folder.readRecord();
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
-  const loaded = changed(relocated(optionsToRepeat(earlier), earlier), catalogue, command);
+  const loaded = withGivenOptions(relocated(optionsToRepeat(earlier), earlier), catalogue, command);
   const repeating = earlier.options.schedule ? earlier.replay : replayCommand(optionsToRepeat(earlier));
   const how = loaded.flags.length > 0 ? ` with ${loaded.flags.join(' ')}` : `: ${repeating}`;
   session.note(`Replaying ${earlier.id}${how}`);
@@ -59,7 +59,7 @@ export async function loadReplay(
   return { kind: 'run', ...loaded, earlier, folder };
 }
 
-export type Debugged = LoadedReplay | (Changed & Examination & { readonly kind: 'examination' });
+export type Debugged = LoadedReplay | (GivenOptions & Examination & { readonly kind: 'examination' });
 
 /** Like {@link loadReplay}, but it also takes the steps that `assay doctor` has kept. */
 export async function loadDebugged(
@@ -73,11 +73,11 @@ export async function loadDebugged(
   const { options, step } = examination;
   const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
   session.note(`Replaying the doctor's steps with ${options.system}, of which "${step}" failed`);
-  return { kind: 'examination', ...examination, ...changed(options, catalogue, command) };
+  return { kind: 'examination', ...examination, ...withGivenOptions(options, catalogue, command) };
 }
 
 /** Replaces the system's stored options by those of the command line. */
-export function changed<Options extends RunOptions>(options: Options, catalogue: Catalogue, command: Command) {
+export function withGivenOptions<Options extends RunOptions>(options: Options, catalogue: Catalogue, command: Command) {
   const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
   const systemOptions = { ...options.systemOptions, ...given };
   return { options: { ...options, systemOptions }, flags: flagsOfStoredSystem(command, given), catalogue };

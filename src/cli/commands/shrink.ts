@@ -41,7 +41,7 @@ import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
-import { changed } from '../load-replay.js';
+import { withGivenOptions } from '../load-replay.js';
 import { printRun } from '../output/print-run.js';
 import { runWord } from '../output/run-word.js';
 import { withProgress } from '../output/with-progress.js';
@@ -84,8 +84,8 @@ export function addShrink(program: Command, session: Session): void {
       const record = await folder.readRecord();
       const read = await readFailingRun(folder, chosenFailure(record, flags.rule));
       const catalogue = await loadPlugins(session, async (all) => catalogueForRun(record, all));
-      const { options, flags: given } = changed(read.options, catalogue, command);
-      const found = { ...read, options, scheduled: changed(read.scheduled, catalogue, command).options };
+      const { options, flags: given } = withGivenOptions(read.options, catalogue, command);
+      const found = { ...read, options, scheduled: withGivenOptions(read.scheduled, catalogue, command).options };
       const { rule } = found.failure;
       session.note(
         `Shrinking ${[folder.id, ...(given.length > 0 ? ['with', ...given] : [])].join(' ')} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest so far.`,
