@@ -91,6 +91,10 @@ it.each([
   expect(new IsolatedChecker({ ...kafkaLogs(), class: undefined, ...fields }).class).toBe(expected);
 });
 
+it('the checker of echoes keeps `isSafety` for the plugins that read it', () => {
+  expect(echoes().isSafety).toBe(true);
+});
+
 it('a misspelt class is refused', () => {
   expect(() => new IsolatedChecker({ ...kafkaLogs(), class: 'Safety' as never })).toThrow('unknown class "Safety"');
 });

@@ -48,11 +48,11 @@ it('a replica of PBFT that sends its status only once a minute is not left behin
   expect(checks.find(({ checker }) => checker === 'catch-up')?.summary).toContain('every node reached');
 });
 
-it('an option that withdraws the promise of steady service leaves that check as not judged', async () => {
+it.each(['sim', 'docker'])('in %s, a withdrawn promise of steady service is named as not judged', async (backend) => {
   const system = find('system', 'etcd', all.systems);
   const systemOptions = system.options.parse({ defragment: 'often' });
   const options = runOptions({ system: 'etcd', nodes: 3 });
-  const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName('sim') }, false);
+  const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName(backend) }, false);
   expect(await checkers.find(({ name }) => name === 'steady-service')?.conclude(0)).toMatchObject({
     caveat: 'not-judged',
     summary: expect.stringContaining('promises no steady service'),
