@@ -260,7 +260,7 @@ export function idleChecker(name: string, why: string): Checker {
   return { name, reads: 'history', class: 'safety', observe: () => {}, hasViolation: () => false, conclude };
 }
 
-/** A plugin that copies a built-in checker may have withdrawn its safety in either way. */
+/** A plugin that copies a built-in checker copies its `class` too. Its own `isSafety: false` overrides that. */
 export function classOf({ class: declared, isSafety }: Checker): CheckerClass | undefined {
   if (declared === 'safety' && isSafety === false) return undefined;
   return declared ?? (isSafety ? 'safety' : undefined);

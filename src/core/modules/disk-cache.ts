@@ -8,7 +8,7 @@ import { cacheFolder } from './cache-folder.js';
 /** Names the cache folder for a process that cannot find it, because it has another user and another `TMPDIR`. */
 export const CACHE_VARIABLE = 'ASSAY_INHERITED_CACHE';
 
-/** A younger file may be written again without a change of its times, which some file systems round to seconds. */
+/** A file this new is not cached. Some file systems round times to seconds, and so would hide a second write. */
 const SETTLED_MS = 3000;
 
 /** Beyond these limits, the oldest values are deleted. Each temporary build of a program would otherwise leave some. */
@@ -42,7 +42,7 @@ export function cachedOnDisk<Value>(name: unknown, version: unknown, compute: ()
 export function cachedByFiles<Value>(name: unknown, paths: readonly string[], compute: () => Value): Value {
   const files = paths.map((path) => statSync(path));
   if (files.some(({ ctimeMs }) => Date.now() - ctimeMs < SETTLED_MS)) return compute();
-  // A tool may keep a file's time of modification, but not this one.
+  // Use ctime, because a tool that replaces a file may keep its mtime.
   const version = files.map(({ dev, ino, size, ctimeMs }) => [dev, ino, size, ctimeMs]);
   return cachedOnDisk(name, version, compute);
 }

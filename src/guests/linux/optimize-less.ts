@@ -14,8 +14,8 @@ const SMALLER = [
 let isDone = false;
 
 /**
- * Gives V8's optimizing compiler less to do. A turn passes through hundreds of small functions, each once, and their
- * optimization takes up to a seventh of a hunt. These flags are measured for the V8 of Node 20, and others may lack them.
+ * Gives V8's optimizing compiler less to do. A turn calls hundreds of small functions, and optimizing them as usual takes
+ * up to a seventh of a hunt. Only the V8 of Node 20 gets the flags, because other versions may not know them.
  */
 export function optimizeLess(): void {
   if (isDone || !process.versions.v8.startsWith('11.3.')) return;

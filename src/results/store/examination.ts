@@ -10,7 +10,7 @@ const FILE = 'doctor.json';
 
 const examinationSchema = z.object({ options: runOptionsSchema, step: z.string(), endUs: z.number() });
 
-/** What it takes to repeat the steps of `assay doctor NAME`, of which `step` failed, and when they ended. */
+/** A failed `assay doctor NAME`: the `options` that repeat it, the `step` that failed, and when its cluster stopped. */
 export type Examination = z.output<typeof examinationSchema>;
 
 export function writeExamination(folder: RunFolder, examination: Examination): void {
@@ -18,8 +18,9 @@ export function writeExamination(folder: RunFolder, examination: Examination): v
 }
 
 /**
- * The examination with this id or path, or `latest` if it is the newest result. Undefined if the name means none.
+ * Reads the examination in a results folder. Undefined if that folder holds something else, such as a run.
  *
+ * @param name the folder's id or path, or `latest`
  * @throws AssayError `bad-file`
  */
 export async function readExamination(store: ResultsStore, name: string): Promise<Examination | undefined> {

@@ -3,7 +3,7 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { System } from '../../core/contracts/system.js';
 
-/** The option `bin` that Assay adds. The adapter never sees it, and may so pass all its options on to its server. */
+/** The option `bin` that Assay adds. It is hidden from the adapter, which may pass all its options to its server. */
 const BIN = z.string().min(1).optional().describe("another build of the nodes' program: a path, or a command in PATH");
 
 /** Adds the option `bin` if the nodes have a `program`, unless the adapter has an option of that name. */

@@ -80,7 +80,7 @@ static Address address_of(const Placement *placement, const Site *site) {
   return placement->from <= at && at < placement->to && at % sizeof(Trap) == 0 ? at : 0;
 }
 
-// False if the code was as wanted.
+// Sets or removes the site's trap in a copy of the code. False if there was nothing to change.
 static bool change_code(Trap *code, Site *site, bool is_set) {
   if ((*code == TRAP) == is_set) return false;
   if (is_set) site->original = *code;
@@ -103,7 +103,7 @@ static void set_trap(pid_t thread, const Placement *placement, Site *site, bool 
     MUST(ptrace(PTRACE_POKETEXT, thread, word_at, text.word));
 }
 
-// Reads and writes the block of these sites once. False if the kernel does not let `memory` do that.
+// Plants the wanted sites of one block of code, with one read and one write. False if the kernel refuses either.
 static bool plant_block(int memory, const Placement *placement, Site *first, const Site *end) {
   Trap block[BLOCK_BYTES / sizeof(Trap)];
   Address from = placement->bias + first->offset / BLOCK_BYTES * BLOCK_BYTES;

@@ -5,7 +5,7 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
-// If it were much longer, two jobs would often wait for one processor while another is idle.
+// With many more turns, two jobs would often wait for one processor while another is idle.
 #define TURNS_ON_ONE_PROCESSOR 16
 
 static int processor = -1;
