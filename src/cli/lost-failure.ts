@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { compareCourse, type Step, stepsIn, stepsOf } from '../campaign/changed/decisive-moment.js';
-import { nearby } from '../campaign/changed/nearby.js';
+import { closest } from '../campaign/changed/nearby.js';
 import { count } from '../core/kernel/count.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
@@ -89,7 +89,7 @@ async function tryNearby(
   const isInterrupted = await withProgress(session, async (signal, view) => {
     while (made.length < tries && !signal.aborted) {
       view.show(`nearby try ${made.length + 1} of ${tries}`);
-      const record = await performTrial(nearby(run, made.length + 1), { catalogue, store, signal });
+      const record = await performTrial(closest(run, made.length + 1), { catalogue, store, signal });
       made.push(record);
       if (showsFailure(record, failure)) break;
       const other = firstFailureOf(record);

@@ -2,10 +2,10 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignEvidence, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { ProofState } from '../../../results/store/strategy-states.js';
 import { isOfShard } from '../../campaign.js';
+import { CONFIDENCE, chanceOfLuck } from '../../changed/clean-runs.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
-import { CONFIDENCE, chanceOfLuck } from './clean-runs.js';
 
 /**
  * Runs with too little evidence are replaced by new ones, until the total reaches this multiple of the planned runs.

@@ -11,11 +11,11 @@ import { planRun } from '../../../run/plan/plan-run.js';
 import { withOptions } from '../../../run/record/replay-command.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { cleanRunsNeeded } from '../../changed/clean-runs.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import type { RunRequest } from '../../run-request.js';
 import { oneRun, type Strategy, type Turn } from '../../strategy.js';
-import { cleanRunsNeeded } from './clean-runs.js';
 import { hasRunsLeft, MOST_REPLACED, REPEAT } from './conclude-proof.js';
 import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 

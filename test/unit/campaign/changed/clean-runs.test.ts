@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chanceOfLuck, cleanRunsNeeded } from '../../../../../src/campaign/strategies/prove-fix/clean-runs.js';
+import { chanceOfLuck, cleanRunsNeeded } from '../../../../src/campaign/changed/clean-runs.js';
 
 describe('the number of clean runs that proves a fix', () => {
   it('is the smallest with which an assumed rate leaves less than 1 % to luck', () => {

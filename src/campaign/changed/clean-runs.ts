@@ -1,6 +1,6 @@
-import type { ProofState } from '../../../results/store/strategy-states.js';
+import type { ProofState } from '../../results/store/strategy-states.js';
 
-type FailureRate = ProofState['rate'];
+export type FailureRate = ProofState['rate'];
 
 export const CONFIDENCE = 0.99;
 
