@@ -300,6 +300,8 @@ export const runRecordSchema = z.object({
   /** Duration of the run in its own time, which is virtual in the simulator. `wallMs` is the real time that it took. */
   durationUs: z.number(),
   wallMs: z.number(),
+  /** When each episode began. Absent in a run without episodes, and in runs of older releases. */
+  episodeStartsUs: z.array(z.number()).optional(),
   verdict: verdictSchema,
   /** The reasons for the verdict, one sentence per item. */
   narrative: z.array(z.string()),

@@ -44,6 +44,7 @@ const PLACE_MS = 200;
  */
 export class Episodes {
   readonly progress = { begun: 0, of: 0 };
+  readonly startsUs: Micros[] = [];
   /** The nemeses of the episodes that have not begun. */
   private unplayed: readonly PlannedNemesis[];
 
@@ -74,6 +75,7 @@ export class Episodes {
       const own = this.unplayed.filter(({ episode }) => episode === number);
       this.unplayed = this.unplayed.filter(({ episode }) => episode !== number);
       this.progress.begun++;
+      this.startsUs.push(clock.nowUs());
       const faults = own.filter((each) => !isOfAudit(each));
       await play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
       const recover = () => this.untilRecovered();

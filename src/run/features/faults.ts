@@ -127,6 +127,7 @@ function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: 
   });
   run.progress.steps = episodes.progress;
   run.hooks.add({
+    recordFields: () => ({ episodeStartsUs: episodes.startsUs }),
     playedOptions: () => ({
       nemeses: plan.options.nemeses.filter((each) => !episodes.leftOut.some(({ spec }) => spec === each)),
     }),
