@@ -58,8 +58,9 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
  * @throws AssayError as `executeRun` does
  */
 export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
-  const { options, endsEarly = false, patienceMs } = request;
+  const { options, keeps, endsEarly = false, patienceMs } = request;
   const { leftMs } = given;
+  const toldChecks = typeof keeps === 'object' ? keeps.unless.map(({ checker }) => checker) : [];
   const stopwatch = new Stopwatch(request.observes === 'calibration' ? 'measuring' : 'assay');
   let limits: RunLimits = {
     leftMs,
@@ -67,7 +68,9 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
     // After a known failure, a silent cluster may have a new one.
     endsAtViolation: endsEarly && (!request.goesOn || (!request.known && options.audits === true && 'if-silent')),
     mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
-    episodes: endsEarly ? { timesStart: request.playsAllEpisodes ? Infinity : TIMES_START, leftMs } : undefined,
+    episodes: endsEarly
+      ? { timesStart: request.playsAllEpisodes ? Infinity : TIMES_START, toldChecks, leftMs }
+      : undefined,
   };
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);

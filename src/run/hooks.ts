@@ -53,6 +53,8 @@ interface Questions extends Pick<FaultSettings, 'calmFromUs' | 'isChangeHopeless
   waitedUs(): Micros;
   /** Whether the load may have lasted beyond its time limit. */
   prolongsLoad(): boolean;
+  /** Asked after each episode: whether the remaining ones should be left out. */
+  endsEpisodes(): boolean;
   whyNoQuiescence(): string | undefined;
   /** The results of the feature's own checks so far. */
   checks(): CheckResult[];

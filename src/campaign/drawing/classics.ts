@@ -2,6 +2,7 @@ import type { FaultKind } from '../../core/ports/faults.js';
 import type { Family } from './families.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
+  briefly,
   type DirectedSchedule,
   disk,
   kill,
@@ -72,33 +73,33 @@ export const CLASSICS: readonly Classic[] = [
     twice([partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND)]),
   ]),
   // Files that belong together, and are written apart.
-  classic('crashes between writes', ['kill', 'power'], [], { 2: 2 }, [
+  classic('crashes between writes', ['kill', 'power'], [], { 2: 1, 4: 1 }, [
     [kill({ target: 'one', cue: 'between' }, AT_WRITES), power({ target: 'one', cue: 'disk' }, AT_WRITES)],
     [kill({ target: 'one', cue: 'between' }, AT_WRITES)],
     [power({ target: 'one', cue: 'message' }, AT_WRITES)],
   ]),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  classic('held threads', ['pause'], ['program'], { 2: 3, 4: 4 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
+  classic('held threads', ['pause'], ['program'], { 2: 1, 4: 2, 7: 3 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
-    ...classic('late messages', ['delay'], [], { 3: 3 }, [
+    ...classic('late messages', ['delay'], [], { 2: 1, 3: 2 }, [
       [packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)],
     ]),
     prefers: 'append',
   },
   // Entries that are overwritten, and return or count as committed.
-  classic('a leader with a minority', ['cut'], ['successor'], { 3: 1 }, [[MINORITY_LEADS]]),
+  classic('a leader with a minority', ['cut'], ['successor'], { 2: 1 }, [[MINORITY_LEADS]]),
   // A forgotten vote.
-  classic('crashes in elections', ['cut'], ['successor'], { 3: 1 }, [
+  classic('crashes in elections', ['cut'], ['successor'], { 2: 1 }, [
     [
       power({ target: 'one', cue: 'message' }, AT_ONCE),
       partition({ shape: 'funnel' }, { lastsMs: [3000, 5000], pausesMs: [50, 300], rounds: 2 }),
     ],
   ]),
-  classic('changes of members', ['remove-member'], ['leader'], { 3: 1 }, [
+  classic('changes of members', ['remove-member'], ['leader'], { 2: 1 }, [
     [membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })],
   ]),
-  classic('failed writes', ['disk-error', 'disk-full'], [], { 3: 1 }, [
+  classic('failed writes', ['disk-error', 'disk-full'], [], { 2: 1 }, [
     [disk({ kind: 'sync-error', nth: [1, 3] }, { lastsMs: [200, 600], pausesMs: [1, 300] })],
     [disk({ kind: 'full' }, { lastsMs: [200, 1500], pausesMs: [20, 500] })],
   ]),
@@ -106,6 +107,18 @@ export const CLASSICS: readonly Classic[] = [
 
 /** The classics of a hunt whose guests are to have traitors. */
 export const ALL_CLASSICS: readonly Classic[] = [TWINNED_LEADER, ...CLASSICS];
+
+/** The runs of a server that play each classic once, and briefly. */
+const OPENING_RUNS = 2;
+
+/** The classics that this run of a server plays, one for each episode. */
+export function classicsOfServer(run: number, possible: readonly Classic[]): Classic[] {
+  return possible.flatMap((each) =>
+    Array<Classic>(each.ofServers[run] ?? 0).fill(
+      run > OPENING_RUNS ? each : { ...each, schedules: each.schedules.map(briefly) },
+    ),
+  );
+}
 
 /** If the schedule shapes a run, its system keeps the defaults. */
 function withDefaults(schedule: DirectedSchedule): DirectedSchedule {

@@ -59,7 +59,12 @@ export const searchSchema = z.object({
 });
 
 /** The names of the classics that a hunt has not played, and of those among them that its cluster cannot have. */
-const classicsSchema = z.object({ unplayed: z.array(z.string()), impossible: z.array(z.string()) });
+const classicsSchema = z.object({
+  unplayed: z.array(z.string()),
+  impossible: z.array(z.string()),
+  /** The run that played the last possible one, and the hunt's real time at its end. */
+  completed: z.object({ run: natural, wallMs: natural }).optional(),
+});
 
 /** A `Sometimes` or `Reachable` that a run has made true, and in which episode, if in any. */
 const cameTrueSchema = z.object({ assertion: z.string(), episode: z.number().optional() });

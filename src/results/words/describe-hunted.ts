@@ -1,6 +1,7 @@
 import { describeCommands } from '../../checkers/test-commands/command-counts.js';
 import { isClosing } from '../../core/contracts/test-commands.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { ClassicsState, HuntState } from '../store/strategy-states.js';
 
@@ -36,12 +37,13 @@ function describeRun({ counts, closed }: NonNullable<HuntState['commands']>): st
   ];
 }
 
-function describeClassics({ unplayed, impossible }: ClassicsState): string {
-  if (unplayed.length === 0) return 'All classic faults were played.';
+function describeClassics({ unplayed, impossible, completed }: ClassicsState): string {
+  const when = completed ? ` by run ${completed.run}, after ${formatDuration(usFromMs(completed.wallMs))}` : '';
+  if (unplayed.length === 0) return `All classic faults were played${when}.`;
   const reasons = [
     [unplayed.filter((name) => !impossible.includes(name)), 'not reached, or without effect'],
     [unplayed.filter((name) => impossible.includes(name)), 'not possible here'],
   ] as const;
   const parts = reasons.flatMap(([names, why]) => (names.length > 0 ? `${names.join(', ')} (${why})` : []));
-  return `Classic faults not played: ${parts.join('; ')}.`;
+  return `Classic faults not played: ${parts.join('; ')}.${completed ? ` The others were played${when}.` : ''}`;
 }

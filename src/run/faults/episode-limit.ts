@@ -5,6 +5,11 @@ export interface EpisodeLimits {
    * so that the same episodes are played on any machine.
    */
   readonly timesStart: number;
+  /**
+   * The checks whose violations have been told before. In a run that `endsAtViolation`, a violation of any other check
+   * makes its episode the last. Default: none.
+   */
+  readonly toldChecks?: readonly string[] | undefined;
   /** The real time within which the run should end by itself. */
   readonly leftMs?: (() => number) | undefined;
 }

@@ -22,10 +22,10 @@ export function addLivelockWatch(run: RunContext): void {
   });
 }
 
-/** Cuts the run off at its limits, and when a crashed cluster serves nobody. */
+/** Cuts the run off at its limits, and when a crashed cluster serves nobody. Plays no episode after a new violation. */
 export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
   const { plan, cutOff, recorder } = run;
-  const { endsAtViolation } = cutOff.limits;
+  const { endsAtViolation, episodes } = cutOff.limits;
   const awaitsSilence = endsAtViolation === 'if-silent';
   const watch =
     endsAtViolation &&
@@ -43,11 +43,16 @@ export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
   };
   const endsInSilence = (plan.options.thrifty && !plan.options.schedule?.shows) || awaitsSilence;
   const dead = endsInSilence ? new DeadCluster(plan.options, run.liveness, onSilence) : undefined;
+  let hasNewViolation = false;
   run.hooks.add({
     onEvent: (event) => {
       cutOff.observe(event);
       if (watch && !recorder.timeline.isHearsay(event)) watch.observe(event);
       dead?.observe(event);
+    },
+    endsEpisodes: () => {
+      if (watch) watch.findViolation(episodes?.toldChecks ?? [], () => (hasNewViolation = true));
+      return hasNewViolation;
     },
   });
 }

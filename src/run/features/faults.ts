@@ -122,7 +122,8 @@ function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: 
     addOperation: () => faultLoad?.add(1),
     mayGoOn: (played) => {
       environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults));
-      return !signal.aborted && !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits(played);
+      if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
+      return !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits(played);
     },
   });
   run.progress.steps = episodes.progress;

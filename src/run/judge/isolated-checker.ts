@@ -81,6 +81,18 @@ export class IsolatedChecker implements Checker {
     throw new AssayError('plugin', `the checker ${this.name} returned a malformed result (${problem})`, RESULT_FORM);
   }
 
+  /** For an interim check. Unlike {@link conclude}, it answers at once if the checker does. Errors count as no violation. */
+  concludesInvalid(budgetMs: number): boolean | Promise<boolean> {
+    if (this.failure !== undefined || this.isStopped) return false;
+    const isInvalid = ({ verdict }: CheckResult): boolean => verdict === 'invalid';
+    try {
+      const result = this.checker.conclude(budgetMs);
+      return result instanceof Promise ? result.then(isInvalid).catch(() => false) : isInvalid(result);
+    } catch {
+      return false;
+    }
+  }
+
   private async withinBudget(budgetMs: number, signal: AbortSignal | undefined): Promise<CheckResult | undefined> {
     let timer: NodeJS.Timeout | undefined;
     let abort = (): void => {};

@@ -71,24 +71,29 @@ export class ViolationWatch {
     this.hasJudgedSilence = true;
   }
 
-  private judge(looks: boolean): void {
-    for (const checker of this.prompt) if (checker.hasViolation?.()) this.context.onViolation();
-    // Ignore errors here: if a plugin throws, the run's own checkers report it.
-    if (looks && this.held) this.look(this.held).catch(() => {});
+  /** Makes an interim check without the checkers of these names. It calls back at once, unless a checker is asynchronous. */
+  findViolation(ignored: readonly string[], onViolation: () => void): void {
+    this.judge(true, ignored, onViolation);
   }
 
-  private async look(events: readonly RunEvent[]): Promise<void> {
-    const { plan, memberChanges, onViolation } = this.context;
+  private judge(looks: boolean, ignored: readonly string[] = [], onViolation = this.context.onViolation): void {
+    for (const checker of this.prompt) if (checker.hasViolation?.() && !ignored.includes(checker.name)) onViolation();
+    // Ignore errors here: if a plugin throws, the run's own checkers report it.
+    if (looks && this.held) this.look(this.held, ignored, onViolation).catch(() => {});
+  }
+
+  private async look(events: readonly RunEvent[], ignored: readonly string[], onViolation: () => void): Promise<void> {
+    const { plan, memberChanges } = this.context;
     const { checkers } = createWorkloadAndCheckers(plan, new Random(plan.options.seed), undefined, memberChanges);
-    const fresh = checkers.filter(needsLook);
+    const fresh = checkers.filter((checker) => needsLook(checker) && !ignored.includes(checker.name));
     for (const checker of fresh) {
       for (const event of events) {
         if ((event.kind === 'trace') === (checker.reads === 'trace')) checker.observe(event);
         else if (event.kind === 'fault') checker.afterFault(event);
       }
     }
-    const checks = await Promise.all(fresh.map((checker) => checker.conclude(LOOK_MS)));
-    if (checks.some(({ verdict }) => verdict === 'invalid')) onViolation();
+    const answers = fresh.map((checker) => checker.concludesInvalid(LOOK_MS));
+    if (answers.includes(true) || (await Promise.all(answers)).includes(true)) onViolation();
   }
 }
 

@@ -92,6 +92,18 @@ export function twice(steps: DirectedSchedule): DirectedSchedule {
   return [...steps, ...steps].map((step) => ({ ...step, rounds: 0 }));
 }
 
+/** The most rounds that a brief schedule names. */
+const BRIEF_ROUNDS = 10;
+
+/** Only the first sequence of the schedule, and few rounds. */
+export function briefly(schedule: DirectedSchedule): DirectedSchedule {
+  const second = schedule.findIndex(({ options }, place) => place > 0 && options.after === 'calm');
+  return schedule.slice(0, second < 0 ? undefined : second).map(({ options, ...nemesis }) => ({
+    ...nemesis,
+    options: Number(options.rounds) > BRIEF_ROUNDS ? { ...options, rounds: String(BRIEF_ROUNDS) } : options,
+  }));
+}
+
 function named(name: string) {
   return (options: DirectedNemesis['options'], pace: Omit<DirectedNemesis, 'name' | 'options'>): DirectedNemesis => ({
     name,

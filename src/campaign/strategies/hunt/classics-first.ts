@@ -15,13 +15,16 @@ export function mergeClassics(shards: readonly HuntState[]): ClassicsState | und
   const states = shards.flatMap(({ classics }) => classics ?? []);
   const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
   const impossible = [...new Set(states.flatMap((state) => state.impossible))];
-  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible };
+  const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
+  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...(completed && { completed }) };
 }
 
 /** Gives the first runs of a hunt the classics, and keeps in its state which are still to be played. */
 export class ClassicsFirst {
   /** By the number of a run in progress: its classic, or that of each episode. */
   private readonly playing = new Map<number, NonNullable<Drawn['classics']>>();
+  /** The classics of episodes that a run has left out, as after a violation. The next drawn run plays them first. */
+  private readonly postponed = new Set<string | undefined>();
   private possible: Promise<Classic[]> | undefined;
 
   /** @param state undefined for a hunt without classics */
@@ -43,7 +46,11 @@ export class ClassicsFirst {
   ): Promise<RunOptions | undefined> {
     if (!this.state) return undefined;
     this.possible ??= this.survey();
-    const due = this.dueIn(number, await this.possible);
+    const possible = await this.possible;
+    const planned = this.dueIn(number, possible);
+    const isOwed = ({ name }: Classic) => this.postponed.has(name) && planned.every((each) => each.name !== name);
+    const due = [...possible.filter(isOwed), ...planned];
+    this.postponed.clear();
     if (due.length === 0) return undefined;
     const { run, classics = [] } = await this.drawer.drawClassics(due, seed);
     const left = await avoiding(run);
@@ -63,7 +70,8 @@ export class ClassicsFirst {
     return this.playing.has(number);
   }
 
-  learn(number: number, { options, stoppedBy, counts }: RunSummary): void {
+  /** @param wallMs the real time that the hunt has taken so far */
+  learn(number: number, { options, stoppedBy, counts }: RunSummary, wallMs: number): void {
     const classics = this.playing.get(number) ?? [];
     this.playing.delete(number);
     if (!this.state || stoppedBy) return;
@@ -72,7 +80,11 @@ export class ClassicsFirst {
     const played = ALL_CLASSICS.filter(
       ({ name, kinds }) => begun.includes(name) && kinds.some((kind) => counts.faults[kind]?.confirmed),
     );
-    this.state.unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
+    const unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
+    this.state.unplayed = unplayed;
+    for (const name of unplayed) if (classics.includes(name) && !begun.includes(name)) this.postponed.add(name);
+    if (played.length > 0 && unplayed.every((name) => this.state?.impossible.includes(name)))
+      this.state.completed ??= { run: number, wallMs };
   }
 
   private dueIn(number: number, possible: Classic[]): readonly Classic[] {

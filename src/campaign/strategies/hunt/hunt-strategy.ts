@@ -25,6 +25,7 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
   const lessons = new Lessons(state, drawer, cluster, record);
   const classics = new ClassicsFirst(state.classics, drawer, cluster);
+  const earlierMs = record.wallMs;
   let errorsInARow = 0;
   let hasComeUp = false;
 
@@ -81,7 +82,7 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
     errorsInARow = run.stoppedBy === 'harness' ? errorsInARow + 1 : 0;
     hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
     cluster.learn?.(run, record, later);
-    classics.learn(number, run);
+    classics.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
     lessons.learn(number, run);
   }
 

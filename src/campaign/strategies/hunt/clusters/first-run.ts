@@ -4,7 +4,7 @@ import { auditWith } from '../../../drawing/audits.js';
 import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL, PAUSED_LEADER, POWER_OF_ALL } from '../../../drawing/classics.js';
 import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
-import { drawNemesis } from '../../../drawing/schedules/notation.js';
+import { briefly, drawNemesis } from '../../../drawing/schedules/notation.js';
 import { type Sequences, sequencesFor } from '../../../drawing/schedules/sequences.js';
 import { MEASURED_FAULTS } from '../../../observers/timing.js';
 import { sparseRun } from './sparse-run.js';
@@ -53,7 +53,7 @@ async function laterEpisodes(
   hasNoSuccessor: boolean,
 ): Promise<Episode[]> {
   const paused = hasNoSuccessor ? [] : ((await possible.firstOf(PAUSED_LEADER.schedules)) ?? []);
-  const steps = paused.map((step) => drawNemesis(step, random, { tempo: TEMPO }));
+  const steps = briefly(paused).map((step) => drawNemesis(step, random, { tempo: TEMPO }));
   const ofAll = ({ name }: Classic) => (possible.target.limitsCrashes ? undefined : name);
   return [
     { classic: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },

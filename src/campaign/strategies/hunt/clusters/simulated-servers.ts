@@ -5,7 +5,7 @@ import { type Catalogue, find } from '../../../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../../../run/catalogue/parse-options.js';
 import { hasThreads } from '../../../../run/plan/unsupported-faults.js';
 import { RememberedCalibration } from '../../../calibration/remembered.js';
-import { TWINNED_LEADER } from '../../../drawing/classics.js';
+import { classicsOfServer, TWINNED_LEADER } from '../../../drawing/classics.js';
 import { placeOf, type Quarry } from '../../../drawing/target.js';
 import { isInterrupted, type RunSummary } from '../../../run-summary.js';
 import { ofFewRuns } from '../horizon.js';
@@ -60,8 +60,7 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
   const placeIn = (number: number) => (hasTwins ? amongOthers(number) : number);
   return {
     horizon: ofFewRuns(hunt.shards),
-    classicsOf: (number, classics) =>
-      classics.flatMap((each) => Array(each.ofServers[placeIn(number) ?? 0] ?? 0).fill(each)),
+    classicsOf: (number, classics) => classicsOfServer(placeIn(number) ?? 0, classics),
     async request({ number, seed, draw, plays }) {
       const place = placeIn(number);
       if (place === undefined) {

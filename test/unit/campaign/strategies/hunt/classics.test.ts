@@ -57,7 +57,9 @@ it('a hunt plays the classics first, in the same order for every seed, and says 
     expect.stringMatching(
       /^Tested: 1,200 operations and 96 confirmed faults \(12 cut, 12 delay, .*, 12 remove-member\)\.$/,
     ),
-    'Classic faults not played: held threads (not possible here).',
+    expect.stringMatching(
+      /^Classic faults not played: held threads \(not possible here\)\. The others were played by run 11, after \d/,
+    ),
   ]);
 });
 
@@ -78,15 +80,33 @@ it('merged shards have played the classics of each', async () => {
     shards.map(({ folder }) => folder),
     store,
   );
-  expect(describeHunted(record)).toEqual((await hunted({}, { runs: 12 })).lines);
+  // No shard has had them all, so no time is known.
+  const whole = (await hunted({}, { runs: 12 })).lines;
+  expect(describeHunted(record)).toEqual(whole.map((line) => line.replace(/ The others were played .*/, '')));
 });
 
-it('a server gets the classics in four runs, and an audit after every episode', async () => {
-  const { requests, lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 5 });
-  expect(lines).toEqual([expect.stringMatching(/^Tested: \d+ episodes, /), 'All classic faults were played.']);
+it('a server gets each classic once and briefly in two runs, and the hunt says when it had them all', async () => {
+  const { requests, lines, record } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 });
+  expect(lines[1]).toMatch(/^All classic faults were played by run 2, after \d/);
+  expect(record.hunt?.classics?.completed?.wallMs).toBeLessThanOrEqual(record.wallMs);
+  const opening = requests.slice(0, 2).map(({ options }) => options);
+  // The leader is cut off twice, to measure the election.
+  expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(CLASSICS.length + 1);
+  const holds = opening.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'stall'));
+  expect(holds.map(({ options }) => options.rounds)).toEqual(['10']);
+});
+
+it('the classics that a run has left out come first in the next', async () => {
+  const endsEarly = ({ number, options }: RunRequest) =>
+    number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
+  const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, endsEarly);
+  expect(lines[1]).toMatch(/^All classic faults were played by run 3, /);
+});
+
+it('a server gets an audit after every episode', async () => {
+  const { requests } = await hunted(ETCD, { catalogue: SERVERS, runs: 5 });
   expect(requests.map(({ playsAllEpisodes }) => playsAllEpisodes)).toEqual([true, true, true, true, undefined]);
   expect(requests.map(({ options }) => options.audits)).toEqual([true, true, true, true, true]);
-  expect(requests[3]?.options.systemOptions).toEqual({});
   const { options: drawn } = requests[4] as RunRequest;
   expect(new Set(crashesOf(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
   expect(crashesOf(drawn).length / episodesIn(drawn)).toSatisfy((share) => share > 0.5 && share < 1);
@@ -118,8 +138,9 @@ it('the episodes that a run has left out count as not played', async () => {
 });
 
 it('a classic that injected no fault counts as not played, although its audits crashed the nodes', async () => {
-  const withoutHolds = ({ number }: RunRequest) => (number === 2 ? { counts: countsWith(['kill', 'power']) } : {});
-  const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, withoutHolds);
+  const withoutHolds = ({ number }: RunRequest) =>
+    number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
+  const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);
   expect(lines[1]).toBe('Classic faults not played: held threads (not reached, or without effect).');
 });
 
