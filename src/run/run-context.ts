@@ -86,7 +86,7 @@ export class RunContext {
     const { hooks } = this;
     const plan = this.plugins.watching(given);
     const { options, system, traits } = plan;
-    const waitedUs = (): Micros => hooks.ask('waitedUs')[0] ?? 0;
+    const waitedUs = (): Micros => hooks.ask('waitedUs').reduce((sum, each) => sum + each, 0);
     this.plan = plan;
     this.hasGuests = areGuests(system, traits);
     this.counts = new RunCounts(options.nodes, quorumForCounts(plan));

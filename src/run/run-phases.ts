@@ -22,7 +22,7 @@ const MOST_QUIET = { times: 5, moreUs: usFromMs(30_000) } as const;
 
 /**
  * Takes a started cluster through the phases of a run: `setup` (wait for a leader), `load` (operations and faults),
- * `heal`, `recovery` (wait until the cluster serves again), `final` (the workload's last reads, and nodes catch up), `end`.
+ * `heal`, `recovery` (wait until the cluster serves again, reads first), `final` (the workload's last reads, and nodes catch up), `end`.
  */
 export class RunPhases implements Phases {
   readonly testbed: Testbed;
@@ -82,6 +82,7 @@ export class RunPhases implements Phases {
     const patienceMs = isStuck ? Math.min(recoveryMs, clients.electionsMs) : liveness.health.slowdown * recoveryMs;
     const recoveryDeadlineUs = clock.nowUs() + usFromMs(patienceMs);
     recovery.begin(clock.nowUs());
+    if (!isStuck && clients.readProbes?.areNeeded) await clients.readProbes.beforeUpdates(usFromMs(recoveryMs));
     while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, POLL_US);
     // Remember the result now: `isDone` can become false again, for example when the workload issues its first read.
     const hasRecovered = recovery.isDone;

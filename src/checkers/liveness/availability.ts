@@ -25,6 +25,8 @@ export interface AvailabilityOptions {
    * is then only a warning.
    */
   readonly excuses?: ReadonlyMap<string, string>;
+  /** Knows whether the cluster served reads again only after an update. */
+  readonly readsFirst?: { readonly anomaly: Anomaly | undefined } | undefined;
 }
 
 /** The two kinds of operations that must succeed again after the faults. */
@@ -175,6 +177,7 @@ export class Availability implements ProgressRule {
       };
     }
     const anomalies = [
+      ...(this.options.readsFirst?.anomaly ? [this.options.readsFirst.anomaly] : []),
       ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
       ...(this.phases.has('end') ? this.lostFinalReads() : []),
     ];

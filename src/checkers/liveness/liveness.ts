@@ -18,6 +18,7 @@ import { measuredSteadiness } from './measured-steadiness.js';
 import { MembershipChanges } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import type { QuorumRule } from './quorum.js';
+import { ReadsFirst } from './reads-first.js';
 import { LastPhase } from './rest/last-phase.js';
 import { Members } from './rest/members.js';
 import { SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
@@ -36,6 +37,8 @@ export interface LivenessOptions {
   readonly isLean?: boolean;
   /** Whether the run heals a majority first. Default: false. */
   readonly healsMajorityFirst?: boolean;
+  /** Whether the recovery begins with reads alone, which the system must serve. Default: false. */
+  readonly readsFirst?: boolean;
   readonly timeLimitMs: number;
   readonly recoveryMs: number;
   readonly operationTimeoutMs: number;
@@ -64,6 +67,8 @@ export class Liveness {
   readonly membership: MembershipChanges | undefined;
   /** Only in a run that heals a majority first, if the system promises that a majority serves. */
   readonly healedMajority: HealedMajority | undefined;
+  /** Only in the simulator, for a built-in workload and nodes that report their leader. `availability` tells its finding. */
+  readonly readsFirst: ReadsFirst | undefined;
   /** Whether the run must measure the machine's disk for `steady-service`. */
   readonly needsSyncs: boolean;
   /** Undefined until the last phase has begun. */
@@ -96,7 +101,11 @@ export class Liveness {
       .filter(([, { treatment }]) => treatment === 'safety-only')
       .map(([kind, { reason }]) => [kind, reason] as const);
     const cluster = { nodes, quorum: this.limits.quorum, outsidersStayDown: system.returnsEmpty === true };
-    this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses) });
+    const electionUs = (): Micros => usFromMs(electionMs) || this.leaderships.electionUs;
+    const judgesReads = options.readsFirst && virtualTime && options.reportsLeader && !options.hasUsersWorkload;
+    const readsFirst = judgesReads ? new ReadsFirst(health, { nodes, electionUs }) : undefined;
+    this.readsFirst = readsFirst;
+    this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses), readsFirst });
 
     const trustsStatus = !system.guessesRoles?.(systemOptions);
     // The limit grows with the run's length: a longer run produces a larger snapshot, and TCP backs off for longer.
@@ -132,6 +141,7 @@ export class Liveness {
   observe(event: RunEvent): void {
     this.health.observe(event);
     this.leaderships.observe(event);
+    this.readsFirst?.observe(event);
     this.members.observe(event);
     this.unserved.observe(event);
     this.clientErrors.observe(event);

@@ -205,6 +205,11 @@ export const runOptionsSchema = z.object({
    */
   assertions: z.boolean().optional(),
   /**
+   * Whether the recovery of a simulated cluster begins with reads alone. Older runs and schedules have other events.
+   * Default: true for guests and if a nemesis has a `load`, except with a schedule.
+   */
+  readsFirst: z.boolean().optional(),
+  /**
    * Whether the nodes are asked for their status no more often than clients invoke operations. A run with episodes sets
    * it, and its schedules keep it.
    */

@@ -1,3 +1,4 @@
+import { READS_NEED_UPDATE } from '../../checkers/liveness/reads-first.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import { NEVER_SUCCEEDED, STUCK } from '../../checkers/liveness/rest/service-goals.js';
 
@@ -10,7 +11,7 @@ import type { RunRecord } from '../store/run-record.js';
 export const NOT_READY = 'not-ready';
 
 /** Anomalies that no amount of load explains. */
-const NOT_SLOW: readonly string[] = [STUCK, NEVER_SUCCEEDED];
+const NOT_SLOW: readonly string[] = [STUCK, NEVER_SUCCEEDED, READS_NEED_UPDATE];
 
 /**
  * Whether the run is invalid only because its service was slow, which overload may excuse. A stuck cluster does not

@@ -1,6 +1,7 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { Audit } from '../audit/audit.js';
+import type { EpisodeLoad } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
 import { isOfAudit, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { LONGEST_ROUND_MS } from './round-options.js';
@@ -17,6 +18,8 @@ interface EpisodesContext {
   readonly addOperation: () => void;
   /** Undefined if the episodes have no audits. */
   readonly audit: Audit | undefined;
+  /** Undefined if all episodes have the whole load. */
+  readonly episodeLoad: EpisodeLoad | undefined;
   /** Asked after each episode. False leaves out the remaining ones. */
   readonly mayGoOn: (played: number) => boolean;
 }
@@ -27,7 +30,7 @@ const POLL_US = usFromMs(20);
  * The share of the time for recovery that an episode waits. After that the run goes on to its own recovery, which is
  * judged.
  */
-const RECOVERY_SHARE = 1 / 3;
+export const RECOVERY_SHARE = 1 / 3;
 
 /** How long a cluster that serves again may take to report one leader. A split brain is no reason to stop the faults. */
 const SETTLE_MS = 5000;
@@ -67,7 +70,7 @@ export class Episodes {
   }
 
   async run(): Promise<void> {
-    const { clock, play, mayGoOn, audit } = this.context;
+    const { clock, play, mayGoOn, audit, episodeLoad } = this.context;
     // A fault shows more once the cluster has something to lose. If it never serves, the first episode is still played.
     if (!this.unplayed.some(({ beginsAtOnce }) => beginsAtOnce)) await this.untilRecovered();
     while (this.unplayed.length > 0) {
@@ -77,7 +80,11 @@ export class Episodes {
       this.progress.begun++;
       this.startsUs.push(clock.nowUs());
       const faults = own.filter((each) => !isOfAudit(each));
-      await play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
+      const playFaults = () =>
+        play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
+      const only = own.find(({ load }) => load)?.load;
+      if (!only || !episodeLoad) await playFaults();
+      else if (!(await episodeLoad.during(only, playFaults))) return;
       const recover = () => this.untilRecovered();
       if (!(await (audit ? audit.run(own.filter(isOfAudit), recover) : recover()))) return;
       if (!mayGoOn(this.progress.begun)) return;

@@ -23,6 +23,8 @@ interface SequencesContext {
   readonly startTimeoutMs: number | undefined;
   /** Whether a check is still waiting for the cluster to serve. Giving up before it does would hide a standstill. */
   readonly awaitsVerdict?: () => boolean;
+  /** Whether the load has no updates now. A leader then stands for a cluster that serves. */
+  readonly withholdsUpdates?: () => boolean;
   /** Makes the load continue with fresh keys. */
   readonly renewKeys: () => void;
   /** Whether the run has had the leader change and the operations under faults that it needs. */
@@ -247,7 +249,10 @@ export class FaultSequences {
     const fromUs = clock.nowUs();
     const isOther = (node: NodeId | undefined) =>
       node === undefined || node !== without || this.context.leaders().some((leader) => leader !== without);
-    const isServed = () => [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
+    const isServed = () =>
+      this.context.withholdsUpdates?.()
+        ? this.context.leaderless || this.context.leaders().some((leader) => leader !== without)
+        : [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
     const isJudged = () => this.context.awaitsVerdict?.() === true;
     // During a change of members, the others may have no quorum. The step and the change would wait for each other.
     const isChanging = () =>

@@ -59,6 +59,10 @@ export const ROUND_OPTIONS = {
     .min(0)
     .default(0)
     .describe('play only in the episode with this number, by default one round; 0: throughout the run'),
+  load: z
+    .enum(['all', 'reads', 'updates', 'none'])
+    .default('all')
+    .describe('what clients do during the faults of its episode; after reads or none, they read before they write'),
 };
 
 export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;

@@ -75,7 +75,7 @@ export class TwinMeetings {
   /** Invokes no operation from now on. Returns the function that lets the clients go on. */
   begin(): () => void {
     const { clock, load } = this.context;
-    const resume = load().silence();
+    const resume = load().restrict('none');
     if (this.open++ === 0) this.beganUs = clock.nowUs();
     let hasEnded = false;
     return () => {

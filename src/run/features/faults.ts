@@ -11,6 +11,7 @@ import type { ScheduleWatch } from '../faults/schedule-watch.js';
 import type { TwinMeetings } from '../faults/twin-meetings.js';
 import { awaitsLeaderChange } from '../judge/run-checkers.js';
 import type { Clients } from '../load/clients.js';
+import type { EpisodeLoad } from '../load/episode-load.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Testbed } from '../testbed.js';
@@ -20,6 +21,7 @@ import type { Holds } from './holds.js';
 /** The features that take part in faults. Each is undefined in a run without it. */
 interface Partners extends Holds {
   readonly faultLoad: FaultLoad | undefined;
+  readonly episodeLoad: EpisodeLoad | undefined;
   readonly audit: Audit | undefined;
   readonly meetings: TwinMeetings | undefined;
   readonly watch: ScheduleWatch | undefined;
@@ -86,6 +88,7 @@ function addNemeses(
       renewKeys: () => run.workload.renewKeys?.(),
       leaders: () => poller.leaders(),
       electionsMs: clients.electionsMs,
+      withholdsUpdates: () => partners.episodeLoad?.withholdsUpdates === true,
       probing: faultLoad && ((waiting) => faultLoad.probing(waiting)),
     },
     injector,
@@ -106,7 +109,12 @@ function addNemeses(
   };
 }
 
-function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: Partners, play: Play): Promise<void> {
+function playEpisodes(
+  testbed: Testbed,
+  clients: Clients,
+  { faultLoad, audit, episodeLoad }: Partners,
+  play: Play,
+): Promise<void> {
   const { run, cluster, clock, injector, poller } = testbed;
   const { plan, environment, signal } = run;
   const systemCalls = (): number => Number.parseInt(cluster.systemCalls?.() ?? '0', 10);
@@ -115,6 +123,7 @@ function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: 
   const episodes = new Episodes(plan.nemeses, {
     clock,
     audit,
+    episodeLoad,
     recovery: clients.recovery,
     recoveryMs: plan.options.recoveryMs,
     play: (nemeses, untilUs) => Promise.all(play(nemeses, untilUs)),

@@ -11,6 +11,7 @@ import { addClientProgram } from './client-program.js';
 import { addCrashes } from './crashes.js';
 import { addClientCues, addNodeCues } from './cues.js';
 import { addEarlyEnd, addLivelockWatch } from './early-end.js';
+import { addEpisodeLoad } from './episode-load.js';
 import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
@@ -56,5 +57,13 @@ export function addLoadFeatures(testbed: Testbed, clients: Clients, observers: O
   const audit = addAudit(testbed, clients, replicas, faultLoad);
   addStatusProbes(testbed, replicas);
   const holds = addHolds(testbed, clients, faultLoad);
-  return addFaults(testbed, clients, { faultLoad, meetings, audit, watch: observers.scheduleWatch, ...holds });
+  const episodeLoad = addEpisodeLoad(testbed, clients);
+  return addFaults(testbed, clients, {
+    faultLoad,
+    episodeLoad,
+    meetings,
+    audit,
+    watch: observers.scheduleWatch,
+    ...holds,
+  });
 }

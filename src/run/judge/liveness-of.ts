@@ -55,6 +55,7 @@ export function livenessOf(
     isLean: options.lean === true,
     healsMajorityFirst: options.heal === 'majority-first',
     reportsLeader: reportsLeader(run),
+    readsFirst: options.readsFirst === true && promiseOf(system, systemOptions) === 'linearizable',
     judgesChanges: changesMembers && judgesChanges,
     hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
     status,

@@ -5,6 +5,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 /** Asks for one of the workload's next operations, and sends it to a node. Only the workload knows which values are unused. */
 export interface Aimed {
   readonly node: NodeId;
+  /** Whether it looks for an update. Default: false. */
+  readonly isUpdate?: boolean;
   /** Whether to take this one. If not, the workload is told that it failed, and draws the next. */
   takes(operation: Operation, skipped: number): boolean;
 }
@@ -26,6 +28,7 @@ export function updateAt(node: NodeId, { like, maySkip = true, onTaken }: Wanted
   const isOfKey = (operation: Operation) => keys.length === 0 || keysOf(operation).some((key) => keys.includes(key));
   return {
     node,
+    isUpdate: true,
     takes(operation, skipped) {
       const isWanted = !onlyReads(operation) && (!maySkip || skipped >= DRAWS.forKey || isOfKey(operation));
       if (isWanted) onTaken?.(operation);

@@ -28,6 +28,12 @@ export const RETRY_PAUSES_US = {
   longest: 2_000_000,
 } as const;
 
+/** How many operations are drawn to find one that a restriction allows. A workload may have none. */
+const MOST_SKIPPED = 256;
+
+/** What is left of a load. */
+export type Restriction = 'reads' | 'updates' | 'none';
+
 const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
 
 export interface ClientLoadContext {
@@ -110,8 +116,8 @@ export class ClientLoad {
   private nextOperation: (() => Operation) | undefined;
   /** While positive, the schedule's operations are skipped. */
   private pauses = 0;
-  /** While positive, no operation is invoked. */
-  private silences = 0;
+  /** Only what all of these allow is invoked. */
+  private readonly restrictions: Restriction[] = [];
   private onAllIdle: (() => void) | undefined;
   /** Operations that were due but never invoked, because no process was free for {@link MAX_WAIT_US}. */
   dropped = 0;
@@ -186,11 +192,11 @@ export class ClientLoad {
     }
   }
 
-  /** Skips all operations, the added ones too, until the returned function is called. */
-  silence(): () => void {
-    this.silences++;
+  /** Skips all other operations, the added ones too, until the returned function is called. */
+  restrict(only: Restriction): () => void {
+    this.restrictions.push(only);
     this.dropBacklog();
-    return () => void this.silences--;
+    return () => void this.restrictions.splice(this.restrictions.indexOf(only), 1);
   }
 
   /** The gap between operations at which a client is free for each, even if all of them time out. */
@@ -295,13 +301,14 @@ export class ClientLoad {
 
   private startWaiting(): void {
     const { clock, choice } = this.context;
-    if (this.silences > 0) this.dropBacklog();
+    if (!this.allows(true) && !this.allows(false)) this.dropBacklog();
     while (this.idle.length > 0 && this.nextOperation) {
       const due = this.backlog.shift();
       if (due === undefined) return;
       const { dueUs, request, done } = due;
-      if (clock.nowUs() - dueUs > MAX_WAIT_US) {
-        this.dropped++;
+      const isBarred = request !== undefined && this.bars(request);
+      if (isBarred || clock.nowUs() - dueUs > MAX_WAIT_US) {
+        if (!isBarred) this.dropped++;
         done?.();
         continue;
       }
@@ -326,13 +333,22 @@ export class ClientLoad {
       ];
     }
     const origin = this.renew();
-    if (!request) return [next(), origin];
+    if (!request && this.restrictions.length === 0) return [next(), origin];
     for (let skipped = 0; ; skipped++) {
       const operation = next();
-      if (request.takes(operation, skipped))
+      const isAllowed = !this.bars(operation) || skipped >= MOST_SKIPPED;
+      if (isAllowed && (request?.takes(operation, skipped) ?? true))
         return [aimedAt(operation, node), { ...origin, ...(skipped > 0 && { skipped }), ...aim }];
       this.context.skip?.(operation);
     }
+  }
+
+  private bars(request: Operation | Aimed): boolean {
+    return 'f' in request ? !this.allows(onlyReads(request)) : request.isUpdate === true && !this.allows(false);
+  }
+
+  private allows(isRead: boolean): boolean {
+    return this.restrictions.every((only) => only === (isRead ? 'reads' : 'updates'));
   }
 
   private renew(): Origin | undefined {

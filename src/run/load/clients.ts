@@ -13,6 +13,7 @@ import type { RunContext } from '../run-context.js';
 import { asDrawn } from './aimed.js';
 import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
 import { NodeClients } from './node-clients.js';
+import { ReadProbes } from './read-probes.js';
 import { RecoveryWatch } from './recovery-watch.js';
 import { untilReadable } from './until-readable.js';
 
@@ -37,6 +38,8 @@ export class Clients {
   /** Undefined before {@link start}. */
   started: ClientLoad | undefined;
   ofNodes: NodeClients | undefined;
+  /** Undefined unless the run judges whether reads need an update. */
+  readonly readProbes: ReadProbes | undefined;
   private lateProcess = FIRST_LATE_PROCESS;
   private isOver = false;
 
@@ -44,6 +47,8 @@ export class Clients {
     private readonly run: RunContext,
     private readonly cluster: Cluster,
   ) {
+    const { readsFirst } = run.liveness;
+    this.readProbes = readsFirst && run.workload.readsOf && new ReadProbes(cluster.clock, this.load, readsFirst);
     run.hooks.add({
       droppedOperations: () => this.started?.dropped ?? 0,
       onStop: () => {

@@ -2,7 +2,7 @@ import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
-export const FRESH_DEFAULTS = ['thrifty', 'freeLogs', 'tellsMembers', 'assertions'] as const;
+export const FRESH_DEFAULTS = ['thrifty', 'freeLogs', 'tellsMembers', 'assertions', 'readsFirst'] as const;
 
 /** All options that the repeat of an older run may have to turn off. */
 export const NEWER_DEFAULTS = ['judgesChanges', 'pacesFinalReads', ...FRESH_DEFAULTS] as const;
@@ -23,5 +23,7 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
     delete all[name];
     if (hasGuests && (isOn || !schedule)) all[name] = isOn;
   }
-  return all;
+  // Other nodes get it with an episode that has its own load, and keep it in their schedule.
+  const readsFirst = options.readsFirst ?? options.nemeses.some((each) => (each.options.load ?? 'all') !== 'all');
+  return !hasGuests && readsFirst ? { ...all, readsFirst } : all;
 }

@@ -51,6 +51,8 @@ export interface PlannedNemesis {
   readonly beginsAtOnce?: true | undefined;
   /** The number of the only episode in which it plays. */
   readonly episode?: number | undefined;
+  /** What is left of the load in that episode. Undefined: all. */
+  readonly load?: Exclude<RoundOptions['load'], 'all'> | undefined;
   /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
   readonly kinds: readonly FaultKind[];
   /** Kinds of fault that it skips, because the backend cannot inject them. */
@@ -124,6 +126,7 @@ export function planNemesis(
     intervalMs,
     rounds,
     episode,
+    load: loadOf(nemesis, options as RoundOptions, place),
     cue,
     order,
     after,
@@ -144,6 +147,17 @@ type Timing = { readonly [Name in keyof RoundOptions]?: Exclude<RoundOptions[Nam
 function timingOf(nemesis: Nemesis, options: RoundOptions): Timing {
   const isSet = ([name, value]: [string, unknown]) => !hasOwn(nemesis, name) && value !== 'none' && value !== 0;
   return Object.fromEntries(Object.entries(options).filter(isSet));
+}
+
+/** @throws AssayError `bad-option` if the run cannot restrict its load so */
+function loadOf(nemesis: Nemesis, { load, episode, cue }: RoundOptions, { run }: UpgradedRun): PlannedNemesis['load'] {
+  if (load === 'all' || hasOwn(nemesis, 'load')) return undefined;
+  const owner = `nemesis ${nemesis.name} with load=${load}`;
+  if (!episode) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
+  if (run.nodeClients)
+    throw new AssayError('bad-option', `${owner} cannot restrict the clients of each node`, 'Give --node-clients 0.');
+  if (cue !== 'ack' || load === 'updates') return load;
+  throw new AssayError('bad-option', `${owner} would wait in vain for cue=ack`, 'Leave out one of them.');
 }
 
 /** @throws AssayError `bad-option` for a fault that would outlast its episode */
