@@ -1,7 +1,8 @@
-import { defineWorkload, mix, numberOption, type Value, watchedEvents, z } from 'assay/plugin';
+import { defineWorkload, durationMs, mix, numberOption, type Value, watchedEvents, z } from 'assay/plugin';
 
 const publishedSchema = z.object({ revision: z.number(), changed: z.array(z.string()).optional() });
 const watchedSchema = z.object({ next: z.number() });
+const lastingSchema = z.object({ lifeMs: z.number() });
 const fromSchema = z.object({ from: z.number() });
 
 /** A group of items that clients change and watch. */
@@ -30,6 +31,9 @@ export default defineWorkload({
     progress: numberOption(0, { min: 0, max: 1 }).describe(
       'share of watches that ask the server for a progress notification, and end with it',
     ),
+    life: durationMs(0)
+      .meta({ isLife: true })
+      .describe('longest time for which a third of the clients keep their watches open; 0: all watches are brief'),
     compactions: numberOption(0.01, { min: 0, max: 0.5 }).describe(
       'share of compactions, which delete the history before a revision',
     ),
@@ -39,7 +43,7 @@ export default defineWorkload({
   onlyTogether: true,
   atHighestRate: { compactions: '0.1', progress: '0.3' },
   ignores: (_, { offers }) => ({ compactions: !offers.includes('compact') && 'the system does not offer compact' }),
-  create({ options, random, offers }) {
+  create({ options, random, offers, concurrency }) {
     const compactions = offers?.includes('compact') === false ? 0 : options.compactions;
     const topics = Array.from({ length: Math.ceil(options.topics) }, (_, index): Topic => {
       const positions = Array.from({ length: Math.ceil(options.watchers) }, () => 1);
@@ -47,6 +51,8 @@ export default defineWorkload({
     });
     const items = Array.from({ length: Math.ceil(options.items) }, (_, index) => `item${index + 1}`);
     let written = 0;
+    /** How many more watches may stay open. Each takes a client. */
+    let mayLast = Math.floor(concurrency / 3);
     /** The highest revision for which a compaction was requested. The history before it may be gone. */
     let compacted = 1;
     const compact = ({ name, revisions }: Topic) => {
@@ -66,7 +72,13 @@ export default defineWorkload({
       const isRestart = revisions.length > 0 && random.chance(options.restarts);
       const from = isRestart ? random.pick(revisions) : (positions[watcher] ?? 1);
       const value = { from, watcher };
-      return { f: 'watch', key: name, value: random.chance(options.progress) ? { ...value, progress: true } : value };
+      const lifeMs = options.life > 0 ? Math.ceil(options.life * (1 - random.float() / 2)) : 0;
+      const asksProgress = random.chance(options.progress);
+      if (lifeMs > 0 && mayLast > 0) {
+        mayLast--;
+        return { f: 'watch', key: name, value: { ...value, lifeMs } };
+      }
+      return { f: 'watch', key: name, value: asksProgress ? { ...value, progress: true } : value };
     };
     return {
       next() {
@@ -78,6 +90,7 @@ export default defineWorkload({
         ]);
       },
       learn({ f, key, value }, outcome) {
+        if (f === 'watch' && lastingSchema.safeParse(value).success) mayLast++;
         const topic = topics.find(({ name }) => name === key);
         if (outcome.type !== 'ok' || topic === undefined) return;
         if (f === 'publish') {

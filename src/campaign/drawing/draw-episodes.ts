@@ -6,6 +6,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { longEnough } from '../calibration/calibrate.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
 import { type AuditCrash, auditLike, drawAuditCrash } from './audits.js';
+import { drawChangeOfLeader } from './episode-loads.js';
 import type { Family } from './families.js';
 import type { Drawn } from './fresh-run.js';
 import { acceptedBy, asMs, between, msOf } from './option-space.js';
@@ -157,6 +158,7 @@ export async function inEpisodes(first: Drawn, source: Source): Promise<Drawn> {
     const audit = await getOrAdd(audits, crash, () => auditLike(crash, run, possible));
     const classic = program.classicOf(drawn);
     episodes.push({ nemeses: [...faults, ...audit], classic });
+    if (!classic && fewKeys) episodes.push({ nemeses: await drawChangeOfLeader(run, possible, own.fork('load')) });
     if (!classic) for (const name of drawn.families) used.add(name);
   }
   const perElection = program.outrunsLog ? SPARSE.outrunningLog : SPARSE.perElection;

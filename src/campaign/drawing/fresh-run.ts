@@ -3,7 +3,9 @@ import { hasOnlyTransactions, type Workload } from '../../core/contracts/workloa
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { WRITTEN_FOR_MS } from '../calibration/pace.js';
 import { damageChoices } from './left-out.js';
+import { drawLives } from './lives.js';
 import { acceptedBy, asMs, between, drawable, drawOptions, msOf, NEAR_DEFAULT, type Spread } from './option-space.js';
 import type { Scale } from './scales.js';
 import { sparseLoad } from './schedules/contested.js';
@@ -110,6 +112,11 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
     workloadOptions: {
       ...(isBusy && workload.atHighestRate),
       ...drawOptions(workload.options, random.fork('workload options'), variety),
+      ...drawLives(
+        workload,
+        { electionMs: faultTempo * WRITTEN_FOR_MS, recoveryMs: scale.recoveryMs },
+        random.fork('lives'),
+      ),
       ...acceptedBy(workload.options, scale.workloadOptions),
       ...(hasBoundaries && acceptedBy(workload.options, { values: 'boundary' })),
       ...quarry.workload?.options,

@@ -36,6 +36,7 @@ interface Wait {
   readonly readers: Set<ProcessId>;
   reads: number;
   lastReadUs: Micros;
+  /** The leader's latest answer, if a client has told it. */
   error?: string | undefined;
 }
 
@@ -146,7 +147,7 @@ export class ReadsFirst {
     this.wait.lastReadUs = timeUs;
   }
 
-  private observeCompletion({ kind, process, timeUs, error }: CompletionEvent): void {
+  private observeCompletion({ kind, process, timeUs, error, node }: CompletionEvent): void {
     const { proof } = this;
     const invoke = this.invoked.get(process);
     if (!invoke) return;
@@ -162,7 +163,7 @@ export class ReadsFirst {
       this.wait = undefined;
       if (proof?.servedUs !== undefined && timeUs - proof.servedUs <= PROMPT_US && proof.wait.readers.has(process))
         this.anomaly ??= anomalyOf(proof.wait, proof.update, invoke, timeUs);
-    } else if (this.wait) this.wait.error = error;
+    } else if (this.wait && (node ?? this.wait.leader) === this.wait.leader) this.wait.error = error;
   }
 }
 

@@ -2,6 +2,7 @@ import { type Anomaly, allMarked, type CheckResult } from '../../core/contracts/
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { lifeMsOf } from '../../core/history/life.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -168,6 +169,8 @@ class SteadyServiceChecker implements ProgressRule {
   /** The times at which a stall ended a calm period. */
   private stallsUs: Micros[] = [];
   private readonly invokedUs = new Map<ProcessId, Micros>();
+  /** The processes whose operation is meant to stay open. It neither waits for service, nor shows any. */
+  private readonly lasting = new Set<ProcessId>();
   private readonly attempts = new Map<Service, Attempts>();
   private period: CalmPeriod | undefined;
   /** Whether the load is running and no node has crashed. */
@@ -241,11 +244,13 @@ class SteadyServiceChecker implements ProgressRule {
         this.elections?.observeStatus(event);
         break;
       case 'invoke':
-        for (const service of this.servicesOf(event)) this.observeInvocation(service, event.timeUs);
+        if (lifeMsOf(event) > 0) this.lasting.add(event.process);
+        else for (const service of this.servicesOf(event)) this.observeInvocation(service, event.timeUs);
         break;
       case 'ok':
       case 'fail':
       case 'info': {
+        if (this.lasting.delete(event.process)) break;
         const isServed = event.kind === 'ok' || this.isRefusal(event);
         for (const service of this.servicesOf(event)) {
           this.attemptsOf(service).open--;

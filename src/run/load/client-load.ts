@@ -1,6 +1,7 @@
 import type { Answer, Client } from '../../core/contracts/system.js';
 import { Arrivals, type FixedArrivals } from '../../core/generator/arrivals.js';
 import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../../core/history/events.js';
+import { lifeMsOf } from '../../core/history/life.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -182,11 +183,11 @@ export class ClientLoad {
   }
 
   /** Invokes only added operations until `work` has ended. */
-  async pausedFor(work: () => Promise<void>): Promise<void> {
+  async pausedFor<Result>(work: () => Promise<Result>): Promise<Result> {
     this.pauses++;
     this.dropBacklog();
     try {
-      await work();
+      return await work();
     } finally {
       this.pauses--;
     }
@@ -291,7 +292,8 @@ export class ClientLoad {
     const overdueUs = this.context.clock.nowUs() - 2 * usFromMs(this.context.operationTimeoutMs);
     for (const worker of this.workers) {
       const { outstanding } = worker;
-      if (outstanding && outstanding.invokedUs < overdueUs) this.complete(worker, outstanding, OVERDUE);
+      if (outstanding && outstanding.invokedUs + usFromMs(lifeMsOf(outstanding.operation)) < overdueUs)
+        this.complete(worker, outstanding, OVERDUE);
     }
   }
 
@@ -468,7 +470,7 @@ function completionEvent(process: ProcessId, operation: Operation, timeUs: Micro
 export function askInTime(client: Client, operation: Operation, timeoutMs: number, clock: Clock): Promise<Answer> {
   let timer: TimerHandle;
   const overdue = new Promise<void>((resolve) => {
-    timer = clock.setTimer(2 * usFromMs(timeoutMs), resolve);
+    timer = clock.setTimer(2 * usFromMs(timeoutMs) + usFromMs(lifeMsOf(operation)), resolve);
   });
   const answered = new Promise<Answer>((done) =>
     answerOf(client, operation, (answer) => {

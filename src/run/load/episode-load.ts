@@ -46,7 +46,7 @@ export class EpisodeLoad {
     await play();
     if (this.withholdsUpdates && probes?.areNeeded) {
       this.restrict('reads');
-      if (await probes.areRefused(patienceUs)) return false;
+      if (await load().pausedFor(() => probes.areRefused(patienceUs))) return false;
     }
     this.lift();
     return true;

@@ -2,7 +2,7 @@ import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, decodeValue, doneSchema, encodeText, encodeValue, prefixRange } from './api.js';
 import type { Operations } from './operations.js';
 
-/** How long a watch collects events, in milliseconds. The final watches of a run collect for longer. */
+/** How long a watch collects events, in milliseconds, unless it has a `lifeMs`. The final watches of a run collect for longer. */
 const COLLECT_MS = { usual: 100, last: 1000 };
 
 const publishSchema = z.record(z.string(), z.number().nullable());
@@ -12,7 +12,12 @@ const publishedSchema = z.object({
     z.object({ response_delete_range: z.object({ deleted: z.coerce.number().default(0) }).optional() }),
   ),
 });
-const watchSchema = z.object({ from: z.number(), until: z.number().optional(), progress: z.boolean().optional() });
+const watchSchema = z.object({
+  from: z.number(),
+  until: z.number().optional(),
+  progress: z.boolean().optional(),
+  lifeMs: z.number().optional(),
+});
 const compactSchema = z.object({ revision: z.number() });
 const eventSchema = z.object({
   type: z.enum(['PUT', 'DELETE']).default('PUT'),
@@ -46,9 +51,9 @@ export function topics(): Operations {
       return outcomes.ok({ revision: header.revision, changed: changed.map(([item]) => item) });
     },
     async watch(member, { key: topic, value }) {
-      const { from, until = 0, progress = false } = watchSchema.parse(value);
+      const { from, until = 0, progress = false, lifeMs = COLLECT_MS.usual } = watchSchema.parse(value);
       const create = { create_request: { ...prefixRange(`${topic}/`), start_revision: String(from) } };
-      const collectMs = until > 0 ? COLLECT_MS.last : COLLECT_MS.usual;
+      const collectMs = until > 0 ? COLLECT_MS.last : lifeMs;
       const requests = progress ? [create, { progress_request: {} }] : [create];
       const received = await member.stream('/v3/watch', requests, messageSchema, collectMs);
       // Stop at the first progress notification. After it, "all future events received in this stream are guaranteed to

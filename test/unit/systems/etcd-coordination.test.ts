@@ -51,6 +51,11 @@ describe("etcd's watch", () => {
     expect(answer).toMatchObject({ type: 'ok', value: { events, next: 6 } });
   });
 
+  it('stays open for its life', async () => {
+    const { asked } = await watch(line({ created: true }), { from: 3, lifeMs: 7000 });
+    expect(asked).toMatchObject([{ collectMs: 7000 }]);
+  });
+
   it('says which revisions are compacted, and continues after them', async () => {
     const { answer } = await watch(line({ created: true }) + line({ canceled: true, compact_revision: '7' }));
     expect(answer).toMatchObject({ type: 'ok', value: { events: [], next: 7, compacted: 7 } });

@@ -3,6 +3,7 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import { auditWith } from '../../../drawing/audits.js';
 import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL, PAUSED_LEADER, POWER_OF_ALL } from '../../../drawing/classics.js';
 import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
+import { changeOfLeader } from '../../../drawing/episode-loads.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { briefly, drawNemesis } from '../../../drawing/schedules/notation.js';
 import { type Sequences, sequencesFor } from '../../../drawing/schedules/sequences.js';
@@ -59,5 +60,7 @@ async function laterEpisodes(
     { classic: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },
     { classic: ofAll(KILL_OF_ALL), nemeses: await auditWith('kill', run, possible) },
     { classic: PAUSED_LEADER.name, nemeses: steps.map(({ name, options }) => ({ name, options })) },
+    // The last, because a cluster that refuses the reads ends its run.
+    { nemeses: await changeOfLeader('reads', run, possible) },
   ];
 }

@@ -1,11 +1,16 @@
+import { variedAmong } from '../../../../core/contracts/system-groups.js';
+import type { Workload } from '../../../../core/contracts/workload.js';
+import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { longEnough } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
-import { asMs } from '../../../drawing/option-space.js';
+import { LIFE_ELECTIONS, livesOf } from '../../../drawing/lives.js';
+import { asMs, drawOptions, NEAR_DEFAULT } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
+import type { Target } from '../../../drawing/target.js';
 
-/** Every second run, after those of the classics, until each workload has had one. */
+/** Every second run, after those of the classics, until each workload has had its runs. */
 const EVERY = 2;
 const FIRST = 6;
 
@@ -17,9 +22,16 @@ const RATES = { racing: 150, usual: 30 } as const;
 /** Long enough for the others to take over, and for what the leader has promised its clients to expire. */
 const PAUSED_ELECTIONS = 3;
 
+/** So many clients that each node has some with long watches, and others are free meanwhile. */
+const LASTING = { concurrency: 24, rate: 20 } as const;
+
+const TINY_LIMITS = { share: 0, isTiny: true, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT } as const;
+
+type Visit = (workload: Workload, target: Target, seed: number) => Partial<RunOptions>;
+
 /**
- * A short and busy run of a workload without keys, in which the leader is paused once. Watches, leases and locks use
- * other code than registers do, and a server's hunt makes too few runs to draw each of them by chance.
+ * The runs of the workloads without keys. Watches, leases and locks use other code than registers do, and a server's hunt
+ * makes too few runs to draw each of them by chance. Each gets a run with long lives, and one with its usual ones.
  *
  * @returns undefined if the run with this number is not one of these
  */
@@ -31,24 +43,61 @@ export async function tourOfWorkloads(
   const { target } = possible;
   if (target.quarry.workload || number % EVERY !== 0) return undefined;
   const plain = target.plain(seed);
-  const workload = target.workloads
+  const workloads = target.workloads
     .filter((each) => each.onlyTogether && !withFewKeys(plain, each))
-    .sort((left, right) => Number(!left.atHighestRate) - Number(!right.atHighestRate))[(number - FIRST) / EVERY];
-  if (!workload) return undefined;
-  const { name, atHighestRate } = workload;
-  const duration = asMs(PAUSED_ELECTIONS * electionMsOf(target.timing ?? {}));
-  const pause = {
-    name: 'pause',
-    options: { target: 'leader', after: 'calm', interval: '2000ms', duration },
-    ifPossible: true,
-  };
+    .sort((left, right) => Number(!left.atHighestRate) - Number(!right.atHighestRate));
+  const visits = (visit: Visit, some: readonly Workload[]) => some.map((workload) => ({ workload, visit }));
+  const [first, others] = [workloads.slice(0, 1), workloads.slice(1)];
+  const tour = [...visits(outlivingFaults, first), ...visits(busy, workloads), ...visits(outlivingFaults, others)];
+  const due = tour[(number - FIRST) / EVERY];
+  if (!due) return undefined;
+  const { workload, visit } = due;
   const { recoveryMs, checkBudgetMs } = target.scale;
-  const load = {
-    workload: name,
+  const own = {
+    ...plain,
+    ...SHORT,
+    workload: workload.name,
+    recoveryMs,
+    checkBudgetMs,
+    ...visit(workload, target, seed),
+  };
+  const run = longEnough(own, target.catalogue);
+  // The system may refuse tiny limits.
+  const tolerable =
+    (await possible.tolerable(run)) ?? (await possible.tolerable({ ...run, systemOptions: plain.systemOptions }));
+  return tolerable && possible.withEvidence(tolerable);
+}
+
+/** A short and busy run, in which the leader is paused once. */
+const busy: Visit = ({ atHighestRate }, { timing = {} }) => {
+  const duration = asMs(PAUSED_ELECTIONS * electionMsOf(timing));
+  return {
     workloadOptions: { ...atHighestRate },
     rate: atHighestRate ? RATES.racing : RATES.usual,
+    nemeses: [step('pause', { target: 'leader', after: 'calm', interval: '2000ms', duration })],
   };
-  const run = { ...plain, ...SHORT, ...load, recoveryMs, checkBudgetMs, nemeses: [pause] };
-  const tolerable = await possible.tolerable(longEnough(run, target.catalogue));
-  return tolerable && possible.withEvidence(tolerable);
+};
+
+/**
+ * A run whose watches and leases live through a snapshot and through restarts. The leader is paused, and so keeps its
+ * clients. The others go on and restart, after which they have no log from before their snapshot. Then all restart.
+ */
+const outlivingFaults: Visit = (workload, { system, quarry, scale, isVariable, timing = {} }, seed) => {
+  const electionMs = electionMsOf(timing);
+  const elections = (count: number) => asMs(count * electionMs);
+  const tiny = isVariable ? drawOptions(system.options, new Random(seed).fork('tiny limits'), TINY_LIMITS) : {};
+  return {
+    ...LASTING,
+    systemOptions: { ...variedAmong(system, tiny), ...quarry.systemOptions },
+    workloadOptions: livesOf(workload, { electionMs, recoveryMs: scale.recoveryMs }, LIFE_ELECTIONS.to),
+    nemeses: [
+      step('pause', { target: 'leader', after: 'calm', until: 'end', interval: '2000ms', duration: elections(1.5) }),
+      step('kill', { target: 'all', after: 'election', interval: '2500ms', duration: '50ms' }),
+      step('kill', { target: 'all', after: 'calm', interval: '3000ms', duration: '50ms' }),
+    ],
+  };
+};
+
+function step(name: string, options: Record<string, string>): RunOptions['nemeses'][number] {
+  return { name, options, ifPossible: true };
 }

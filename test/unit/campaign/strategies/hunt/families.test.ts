@@ -2,11 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
 import { FAMILIES } from '../../../../../src/campaign/drawing/families.js';
 import { freshRun } from '../../../../../src/campaign/drawing/fresh-run.js';
+import { msOf } from '../../../../../src/campaign/drawing/option-space.js';
 import { ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notation.js';
 import { drawSwarm, placeInTable, weighted } from '../../../../../src/campaign/drawing/swarm.js';
 import { withoutIdleCues } from '../../../../../src/campaign/drawing/telling-runs.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
+import { firstRun } from '../../../../../src/campaign/strategies/hunt/clusters/first-run.js';
 import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/clusters/workload-tour.js';
 import { ofFewRuns, ofManyRuns } from '../../../../../src/campaign/strategies/hunt/horizon.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
@@ -109,13 +111,36 @@ describe('the runs of a server', () => {
     const systems = new Map([['raft', { ...raft, offers }]]);
     const possible = await new RunDrawer(RAFT, { ...catalogue, systems }).possible();
     const runs = await Promise.all(Array.from({ length: 30 }, (_, at) => tourOfWorkloads(possible, at + 1, 1)));
-    expect(runs[5]).toMatchObject({
+    expect(runs[7]).toMatchObject({
       workload: 'watch',
       rate: 150,
       nemeses: [{ name: 'pause' }, { name: 'partition' }],
     });
-    expect(runs.map((run) => run?.workload)).toContain('registry');
     expect([...runs.slice(0, 5), runs[6], runs.at(-1)]).toEqual(Array(7).fill(undefined));
+
+    const restarted = runs.filter((run) => run?.nemeses.some(({ name }) => name === 'kill'));
+    expect(restarted[0]).toBe(runs[5]);
+    expect(restarted.map((run) => run?.workload)).toEqual(expect.arrayContaining(['watch', 'lock', 'registry']));
+    for (const run of restarted) expect(Number(run?.systemOptions.snapshotEntries)).toBeLessThanOrEqual(32);
+    expect(msOf(runs[5]?.workloadOptions.life)).toBeGreaterThan(5000);
+  });
+
+  it('change the leader under each restricted load, and draw long lives for watches and leases', async () => {
+    const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
+    const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
+    const runs = await Promise.all([1, 2, 3, 4, 5, 6].map((seed) => drawer.draw(seed)));
+    const loads = runs.flatMap(({ nemeses }) => nemeses.flatMap(({ options }) => options.load ?? []));
+    expect(new Set(loads)).toEqual(new Set(['reads', 'updates', 'none']));
+    const { run: first } = await firstRun(await drawer.possible(), 1);
+    expect(first.nemeses.filter(({ options }) => options.load === 'reads')).toHaveLength(1);
+
+    for (const [name, option] of Object.entries({ watch: 'life', lock: 'ttl', registry: 'ttl' })) {
+      const outline = { nodes: 3, workload: find('workload', name, catalogue.workloads) };
+      const drawn = await Promise.all(
+        Array.from({ length: 12 }, (_, seed) => drawer.fresh(new Random(seed), { outline })),
+      );
+      expect(Math.max(...drawn.map(({ run }) => msOf(run.workloadOptions[option]) || 0))).toBeGreaterThan(4000);
+    }
   });
 });
 
