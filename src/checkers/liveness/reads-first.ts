@@ -45,8 +45,8 @@ interface Wait {
  * of its own term (§8), and adds none. Under a steady load, the next update hides that.
  *
  * A cluster that is merely slow must not be blamed. So the nodes must be settled for the whole wait: all are up and in
- * one term, one of them leads, and no status changes. Then one update must succeed at once, and right after it the read
- * of a client that had asked in vain. Only the start of the recovery is judged, where the run asks the leader itself.
+ * one term, one of them leads, and no status changes. Then one update must succeed at once, and right after it a read.
+ * A client that had asked in vain must be served too, or it may just have stayed with a follower. Only the start of the recovery is judged, where the run asks the leader itself.
  */
 export class ReadsFirst {
   /** The latest read that succeeded. Only its repetitions count, because a client may fail on a key that nobody wrote. */
@@ -64,7 +64,7 @@ export class ReadsFirst {
   private isJudging = false;
   private wait: Wait | undefined;
   /** The update that has ended a wait which was long enough. */
-  private proof: { readonly wait: Wait; readonly update: InvokeEvent; servedUs?: Micros } | undefined;
+  private proof: { readonly wait: Wait; readonly update: InvokeEvent; servedUs?: Micros; found?: Anomaly } | undefined;
 
   constructor(
     private readonly health: Health,
@@ -161,8 +161,9 @@ export class ReadsFirst {
       this.read = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
       this.hasRead ||= invoke.timeUs >= this.health.changedUs;
       this.wait = undefined;
-      if (proof?.servedUs !== undefined && timeUs - proof.servedUs <= PROMPT_US && proof.wait.readers.has(process))
-        this.anomaly ??= anomalyOf(proof.wait, proof.update, invoke, timeUs);
+      if (proof?.servedUs !== undefined && timeUs - proof.servedUs <= PROMPT_US)
+        proof.found ??= anomalyOf(proof.wait, proof.update, invoke, timeUs);
+      if (proof?.wait.readers.has(process)) this.anomaly ??= proof.found;
     } else if (this.wait && (node ?? this.wait.leader) === this.wait.leader) this.wait.error = error;
   }
 }

@@ -19,8 +19,8 @@ const RECOVERY_SHARE = 0.4;
 /** How many operations are drawn to find an update that cannot be refused. */
 const MOST_DRAWS = 64;
 
-/** How often the read is repeated after the update, so that a client gets it that had asked before. */
-const LAST_READS = 12;
+/** After the update, the read is repeated until a client gets it that had asked before. Those may still be busy. */
+const LAST_READS = { most: 40, gapUs: usFromMs(150) } as const;
 
 /** Repeats a read that has succeeded before, and sends the operations that {@link ReadsFirst} judges. */
 export class ReadProbes {
@@ -82,7 +82,10 @@ export class ReadProbes {
       takes: ({ f }, skipped) => (f !== 'read' && UNCONDITIONAL.has(f)) || skipped >= MOST_DRAWS,
     };
     if ((await promptly(this.load().ask(update)))?.type !== 'ok') return;
-    for (let reads = 0; reads < LAST_READS && !judge.anomaly; reads++) await promptly(this.read(leader));
+    for (let reads = 0; reads < LAST_READS.most; reads++) {
+      if ((await promptly(this.read(leader)))?.type !== 'ok' || judge.anomaly) return;
+      await sleep(clock, LAST_READS.gapUs);
+    }
   }
 
   private async read(node: NodeId | undefined): Promise<Answer | undefined> {
