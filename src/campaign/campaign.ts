@@ -26,7 +26,7 @@ import { SpotChecks } from './repeats.js';
 import type { RunRequest } from './run-request.js';
 import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run-summary.js';
 import { addTime, Stopwatch } from './stopwatch.js';
-import type { Strategy, Turn } from './strategy.js';
+import type { Peek, Strategy, Turn } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
 import { addSigns } from './unusual/tally.js';
 import { WrongInput } from './wrong-input.js';
@@ -205,7 +205,8 @@ class Loop {
   private async takeTurns(): Promise<void> {
     const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
-    for await (const turn of strategy.turns((request) => this.onPool(request, { onProgress() {} }))) {
+    const peek: Peek = (request, onProgress = () => {}) => this.onPool(request, { onProgress });
+    for await (const turn of strategy.turns(peek)) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
       const mayBegin = () =>
         turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;

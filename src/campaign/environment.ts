@@ -56,6 +56,8 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly onFound?: (violation: Violation, request: RunRequest) => void;
   /** Called when a search counts a new failure. So far, it seems to be another sign of `cause`. */
   readonly onFailure?: (failure: FoundFailure, cause?: FoundFailure) => void;
+  /** Gets a sentence about what a proof does next, and what that costs. */
+  readonly onPlan?: (text: string) => void;
   /** Called after each run. */
   readonly onCounted?: (record: CampaignRecord, run: RunSummary) => void;
 }

@@ -234,6 +234,7 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
     } = campaign;
     const known = campaign.known && knownFailuresText(campaign.known.failures);
     const namesakes = usersPlugins.filter(({ replacesBuiltIn }) => replacesBuiltIn);
+    const ofProof = proof && { ...proof, tried: proof.tried?.map(({ failure, options }) => [failure, options.seed]) };
     const ofSearch = [
       search?.systemOptions,
       search?.nodes,
@@ -245,7 +246,7 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
       exploration?.faults,
       exploration?.position.fingerprint,
     ];
-    return JSON.stringify([system, backends, profile, seed, plan, proof, ofSearch, shard?.of, namesakes, known]);
+    return JSON.stringify([system, backends, profile, seed, plan, ofProof, ofSearch, shard?.of, namesakes, known]);
   };
   if (identity(first) === identity(other)) return;
   const describe = ({ path, campaign }: ShardOnDisk) => `${path}: ${campaign.command} --shard x/${campaign.shard?.of}`;

@@ -18,6 +18,7 @@ import { performTrial, type Repeating } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { readingOf, sightingsIn } from './keeping.js';
 import { CameTrueObserver } from './observers/came-true.js';
+import { courseObserver } from './observers/course.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
 import type { Observer } from './observers/observer.js';
@@ -33,6 +34,7 @@ const OBSERVERS = {
   situations: situationsObserver,
   moments: momentsObserver,
   calibration: calibrationObserver,
+  course: courseObserver,
 };
 
 /** The limit on a run's events. A random run of Raft has about 5,000, and a long one ten times as many. */
@@ -127,7 +129,8 @@ async function performOnce(
   const once = {
     ...given,
     ...joinListeners(listeners, cameTrue),
-    onFunctions,
+    // Tries repeat one schedule, so which functions they reach is not worth its cost.
+    ...(observes !== 'course' && { onFunctions }),
     onLog: signs.onLog,
     onEpisodeEnd,
     catalogue,

@@ -1,5 +1,6 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import type { Standard } from '../results/verdict/judge.js';
+import type { Progress } from '../run/record/progress.js';
 import type { TimeRange } from './outlook.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
@@ -36,7 +37,7 @@ export interface Forecast {
 }
 
 /** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */
-export type Peek = (request: RunRequest) => Promise<RunSummary>;
+export type Peek = (request: RunRequest, onProgress?: (progress: Progress) => void) => Promise<RunSummary>;
 
 /** A unit of work that is independent of all others in progress. Usually it is one run. */
 export interface Turn {

@@ -1,11 +1,9 @@
-import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import type { Command } from 'commander';
-import { isFile } from '../core/reading/files.js';
 import { type Examination, readExamination } from '../results/store/examination.js';
-import { type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../results/store/results.js';
+import { type ResultsStore, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
-import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../results/store/schedule-file.js';
+import { isScheduleFile, readScheduleFile, type ScheduledRun } from '../results/store/schedule-file.js';
 import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
@@ -24,7 +22,12 @@ interface GivenOptions {
 /** What it takes to play a stored run or a schedule file again. */
 export type LoadedReplay = GivenOptions &
   (
-    | { readonly kind: 'schedule'; readonly options: ScheduledRun; readonly folder: RunFolder | undefined }
+    | {
+        readonly kind: 'schedule';
+        readonly options: ScheduledRun;
+        readonly file: string;
+        readonly folder: RunFolder | undefined;
+      }
     | { readonly kind: 'run'; readonly options: RunOptions; readonly earlier: RunRecord; readonly folder: RunFolder }
   );
 
@@ -46,7 +49,7 @@ export async function loadReplay(
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
     const folder = 'id' in beside ? new RunFolder(dirname(name)) : undefined;
-    return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), folder };
+    return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), file: name, folder };
   }
   const folder = store.open(name);
   const earlier = await folder.readRecord();
@@ -94,10 +97,4 @@ function noteArchitecture({ facts }: Pick<RunRecord, 'facts'>, session: Session)
   if (change === undefined) return;
   const effect = facts.processor ? ' A Linux program needs a build for each, and its events differ between them.' : '';
   session.note(`The architecture differs: ${change}.${effect}`);
-}
-
-/** Whether the name is a schedule file. Any other file in a run's folder stands for that run. */
-function isScheduleFile(name: string): boolean {
-  if (!isFile(name)) return false;
-  return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
 }

@@ -1,15 +1,16 @@
 import pc from 'picocolors';
 import { compareCourse, type Step, stepsIn, stepsOf } from '../campaign/changed/decisive-moment.js';
+import { measure } from '../campaign/changed/measure.js';
 import { closest } from '../campaign/changed/nearby.js';
+import { playTry } from '../campaign/changed/one-try.js';
 import { count } from '../core/kernel/count.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
-import { type Failure, firstFailureOf, nameOf, showsFailure } from '../results/verdict/failure.js';
+import { type Failure, nameOf } from '../results/verdict/failure.js';
 import type { Course } from '../run/record/course.js';
 import { quote } from '../run/record/replay-command.js';
-import { performTrial } from '../run/trial.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import type { LoadedReplay } from './load-replay.js';
 import { printRun } from './output/print-run.js';
@@ -38,7 +39,7 @@ export async function examineLostFailure(
 ): Promise<RunRecord | undefined> {
   const { loaded, failure, again, course, tries } = lost;
   const { options } = loaded;
-  const comparison = compareCourse(await stepsTo(lost), course);
+  const comparison = compareCourse(await stepsTo(lost), course, options.schedule?.firstLeader !== undefined);
   session.print(`This ${options.schedule ? 'schedule' : 'replay'} did not lead to ${failure.rule}.`);
   if (!comparison) session.print('Assay cannot tell whether it reached the decisive moment.');
   else if (!comparison.isReached) session.print(pc.yellow(`It took another course: ${comparison.how}.`));
@@ -47,14 +48,17 @@ export async function examineLostFailure(
   const { schedule } = options;
   const tried = schedule && tries > 0 ? await tryNearby({ ...options, schedule }, lost, store, session) : undefined;
   if (tried?.found || again.verdict === 'invalid') return tried?.found;
-  const hasSeed = loaded.kind === 'run' && !schedule;
-  const next = hasSeed ? ['npx assay prove-fix', quote(loaded.folder.path), ...loaded.flags].join(' ') : 'search again';
+  const next = [
+    'npx assay prove-fix',
+    quote(loaded.kind === 'run' ? loaded.folder.path : loaded.file),
+    ...loaded.flags,
+  ];
   const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
   const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared && !tried?.leavesDoubt;
   // The user may have edited the schedule instead.
   const subject = isChanged(lost) ? 'That' : 'If the program has changed, that';
   const worth = speaksForFix ? `${subject} speaks for a fix. To confirm it` : 'That is no proof of a fix. For one';
-  session.print(hasSeed ? `${worth}: ${next}` : `${worth}, ${next}.`);
+  session.print(`${worth}: ${next.join(' ')}`);
   if (schedule && !tried && isChanged(lost)) session.print('`--times 6` also tries it with slightly other timing.');
   return undefined;
 }
@@ -83,33 +87,38 @@ async function tryNearby(
   store: ResultsStore,
   session: Session,
 ): Promise<Tried> {
-  const made: RunRecord[] = [];
   /** The first run of each other violation, by its name. */
   const others = new Map<string, RunRecord>();
-  const isInterrupted = await withProgress(session, async (signal, view) => {
-    while (made.length < tries && !signal.aborted) {
-      view.show(`nearby try ${made.length + 1} of ${tries}`);
-      const record = await performTrial(closest(run, made.length + 1), { catalogue, store, signal });
-      made.push(record);
-      if (showsFailure(record, failure)) break;
-      const other = firstFailureOf(record);
-      if (other && !others.has(nameOf(other))) others.set(nameOf(other), record);
-      else deleteResult(store, record.id);
-    }
-    return signal.aborted;
-  });
+  const { played: made } = await withProgress(session, (signal, view) =>
+    measure(run, {
+      mostTries: tries,
+      from: 1,
+      timings: closest,
+      async play(options, _, number) {
+        if (signal.aborted) return undefined;
+        view.show(`nearby try ${number} of ${tries}`);
+        const tried = await playTry(options, failure, { catalogue, store, signal });
+        const { outcome, other, record } = tried;
+        if (other && !others.has(nameOf(other))) others.set(nameOf(other), record);
+        else if (outcome !== 'failed') deleteResult(store, record.id);
+        return signal.aborted && record.error && outcome !== 'failed' ? undefined : tried;
+      },
+    }),
+  );
   for (const [name, { replay }] of others)
     session.print(pc.yellow(`With slightly other timing, there is another violation, ${name}: ${replay}`));
-  const found = made.find((record) => showsFailure(record, failure));
+  const found = made.find(({ outcome }) => outcome === 'failed')?.record;
   if (found) {
     session.print(pc.red(`\nWith slightly other timing (try ${made.length} of ${tries}), the failure is still there:`));
     printRun(found, store.open(found.id), session);
     session.exitCode = exitCodeOfRun(found);
     return { found, leavesDoubt: false };
   }
-  const unknown = made.filter(({ verdict }) => verdict === 'unknown').length;
+  const unknown = made.filter(({ record }) => record.verdict === 'unknown').length;
   const unjudged = unknown > 0 ? `, of which ${unknown} ended without a verdict` : '';
+  const reached = made.filter(({ outcome }) => outcome === 'passed').length;
+  const reach = reached < made.length ? ` ${reached} reached the decisive moment.` : '';
   const what = others.size > 0 ? failure.rule : 'violation';
-  session.print(`No ${what} in ${count(made.length, 'run')} with slightly other timing${unjudged}.`);
-  return { leavesDoubt: others.size > 0 || isInterrupted };
+  session.print(`No ${what} in ${count(made.length, 'run')} with slightly other timing${unjudged}.${reach}`);
+  return { leavesDoubt: others.size > 0 || made.length < tries };
 }

@@ -87,6 +87,7 @@ export async function performCampaign(
       keptLimits,
       known,
       startedMs: session.startedMs,
+      onPlan: tell,
       jobs: jobs ?? defaultJobs(),
       waitingJobs: jobs ?? mostWaitingRuns(),
       onBegun(running) {

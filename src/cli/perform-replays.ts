@@ -1,11 +1,14 @@
-import { attemptAll, MOST_AT_ONCE } from '../campaign/shrink/side-by-side.js';
+import { measure, type Try } from '../campaign/changed/measure.js';
+import { unchanged } from '../campaign/changed/nearby.js';
+import { type PlayedTry, playTry } from '../campaign/changed/one-try.js';
+import { MOST_AT_ONCE } from '../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../core/contracts/traits.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
-import type { RunOptions, RunRecord } from '../results/store/run-record.js';
-import { type Failure, firstFailureOf, nameOf } from '../results/verdict/failure.js';
+import type { RunOptions } from '../results/store/run-record.js';
+import { type Failure, nameOf } from '../results/verdict/failure.js';
 import { describeComeback } from '../results/verdict/findings.js';
 import { worstFirst } from '../results/verdict/run-verdict.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
@@ -15,6 +18,9 @@ import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
+
+/** It has no record if it could not start. */
+type Replay = Try & Partial<PlayedTry>;
 
 /**
  * Repeats a failed, non-deterministic run several times, concurrently if the backend allows it. Prints one replay (a
@@ -31,32 +37,48 @@ export async function performReplays(
   }: { readonly catalogue: Catalogue; readonly store: ResultsStore; readonly session: Session },
 ): Promise<void> {
   await planRun(options, catalogue);
-  const pace = mostlyWaits(traitsOf(options.backend, catalogue)) ? 'side by side' : 'one after the other';
+  const isSideBySide = mostlyWaits(traitsOf(options.backend, catalogue));
+  const pace = isSideBySide ? 'side by side' : 'one after the other';
   session.note(
     `In real time, timing decides whether ${nameOf(failure)} recurs, so ${count(times, 'replay')} run ${pace}.`,
   );
-  const records: RunRecord[] = [];
-  const { failing, runs } = await withProgress(session, (signal, view) =>
-    attemptAll(Array<RunOptions>(times).fill(options), failure, {
-      catalogue,
-      store,
-      signal,
-      headroom: new Headroom(Math.min(MOST_AT_ONCE, mostWaitingRuns())),
-      onStored: (record) => view.show(`${records.push(record)} of ${count(times, 'replay')} ended`),
-    }),
-  );
-  const shown = failing[0]?.record ?? worstFirst(records)[0];
+  const { played, failed, others } = await withProgress(session, (signal, view) => {
+    const headroom = new Headroom(Math.min(MOST_AT_ONCE, mostWaitingRuns()));
+    let ended = 0;
+    const play = async (): Promise<Replay | undefined> => {
+      if (signal.aborted) return undefined;
+      const tried = await playTry(options, failure, { catalogue, store, signal }).catch(notStarted);
+      view.show(`${++ended} of ${count(times, 'replay')} ended`);
+      return tried;
+    };
+    return measure(options, {
+      play: isSideBySide ? () => headroom.perform(play) : play,
+      mostTries: times,
+      width: isSideBySide ? times : 1,
+      timings: unchanged,
+      isEnough: () => false,
+    });
+  });
+  const records = played.flatMap(({ record }) => record ?? []);
+  const shown = played.find(({ outcome }) => outcome === 'failed')?.record ?? worstFirst(records)[0];
   if (shown === undefined) throw new AssayError('harness', 'no replay could start');
   for (const { id, verdict } of records) if (verdict === 'valid' && id !== shown.id) deleteResult(store, id);
   printRun(shown, store.open(shown.id), session);
-  const others = records.filter(
-    (record) => record.verdict === 'invalid' && !failing.some((run) => run.record === record),
-  );
-  const names = new Set(others.flatMap((record) => firstFailureOf(record) ?? []).map(nameOf));
-  const cameBack = { failed: failing.length, runs };
+  // A replay that an error or the user ended could not have shown the failure.
+  const cameBack = {
+    failed,
+    runs: played.filter(({ outcome, record }) => outcome === 'failed' || (record && !record.error)).length,
+  };
   session.print(describeComeback(cameBack));
-  if (others.length > 0)
-    session.print(`${count(others.length, 'other')} showed another violation: ${[...names].join(', ')}.`);
+  const otherRuns = others.reduce((sum, each) => sum + each.tries, 0);
+  const names = others.map((each) => nameOf(each.failure)).join(', ');
+  if (otherRuns > 0) session.print(`${count(otherRuns, 'other')} showed another violation: ${names}.`);
   session.printJson({ ...shown, cameBack });
   session.exitCode = exitCodeOfRun(shown);
+}
+
+/** One replay that cannot start must not hide what the others show. */
+function notStarted(error: unknown): Replay {
+  if (error instanceof AssayError && error.code !== 'no-space') return { outcome: 'missed', why: error.message };
+  throw error;
 }

@@ -21,6 +21,7 @@ import type { RunEnvironment } from './environment.js';
 import { ChangedMembers } from './faults/changed-members.js';
 import { Cues } from './faults/cues.js';
 import { FaultyNodes } from './faults/faulty-nodes.js';
+import { Roles } from './faults/roles.js';
 import { Hooks } from './hooks.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { createWorkloadAndCheckers, quorumForCounts } from './judge/run-checkers.js';
@@ -50,6 +51,8 @@ export class RunContext {
   readonly cues = new Cues();
   readonly faulty: FaultyNodes;
   readonly members: ChangedMembers;
+  /** Only if all names in the run's schedule stand for roles. */
+  readonly roles: Roles | undefined;
 
   readonly checkers: readonly IsolatedChecker[];
   /** That one of the `checkers` which goes on after the history. */
@@ -96,6 +99,7 @@ export class RunContext {
     this.progress = new ProgressReporter(plan, this.counts, waitedUs, environment.onProgress);
     this.faulty = new FaultyNodes(plan);
     this.members = new ChangedMembers(options.nodes, system);
+    this.roles = options.schedule?.firstLeader === undefined ? undefined : new Roles();
     this.random = new Random(options.seed);
     const { workload, checkers, crashes, liveness, commands } = createWorkloadAndCheckers(
       plan,

@@ -96,8 +96,8 @@ export class Testbed {
   get faultContext() {
     const { clock, injector, leader } = this;
     const { nodes, functions } = this.cluster;
-    const { plan, cues, note, signal } = this.run;
-    return { clock, injector, leader, nodes, functions, cues, note, signal, leaderless: isLeaderless(plan) };
+    const { plan, cues, note, signal, roles } = this.run;
+    return { clock, injector, leader, nodes, functions, cues, note, signal, roles, leaderless: isLeaderless(plan) };
   }
 
   enterSetup(): void {
@@ -117,6 +117,9 @@ export class Testbed {
     const { run, clock } = this;
     run.enter('load');
     run.loadStartUs = clock.nowUs();
+    // Shrinking may have removed that node.
+    const first = this.cluster.nodes.find((node) => node === run.plan.options.schedule?.firstLeader);
+    run.roles?.align(first, this.leader());
     if (!restartsCrashed(run.plan)) return;
     const restarts = new CrashRestarts(clock, this.injector);
     this.restarts = restarts;

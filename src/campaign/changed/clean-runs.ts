@@ -34,3 +34,13 @@ export function cleanRunsNeeded(rate: FailureRate): number {
   }
   return high;
 }
+
+/** The confidence that this chance of luck leaves, rounded down: "99.1 %". */
+export function confidenceOf(luck: number): string {
+  return `${(Math.floor((1 - luck) * 1000) / 10).toFixed(1)} %`;
+}
+
+/** Formats a share as a percentage, such as "10 %" or "0.5 %". */
+export function percent(share: number): string {
+  return `${Number((share * 100).toPrecision(3))} %`;
+}

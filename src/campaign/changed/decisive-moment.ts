@@ -9,7 +9,7 @@ import { shortName } from '../../core/ports/functions.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
-import type { Met, ScheduledFault } from '../../results/store/schedule.js';
+import type { Met, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { type Failure, findingOf } from '../../results/verdict/failure.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 import { Course, type Invocation, isDone, isUnderWay } from '../../run/record/course.js';
@@ -21,6 +21,8 @@ export type Step = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost'> & { 
 export interface Comparison {
   /** Whether each fault met what it had met, and the operations went as before until the wrong one. */
   readonly isReached: boolean;
+  /** Whether each fault came. */
+  readonly isPlayed: boolean;
   /** What the last fault met, or else the first difference. A clause without a full stop. */
   readonly how: string;
   /** Sentences about what the power failures lost. */
@@ -28,6 +30,14 @@ export interface Comparison {
   /** Whether a file lost something, but not what it had lost. A recovery may fail only at one cut. */
   readonly isCutElsewhere: boolean;
 }
+
+/** A step, and its fault in this run. */
+interface Struck {
+  readonly step: Step;
+  readonly event: FaultEvent;
+}
+
+const OTHER_COURSE = { isReached: false, losses: [], isCutElsewhere: false } as const;
 
 /** The wait for a function begins at the same time in both runs, unless they differ much. */
 const SAME_WAIT_US = 50_000;
@@ -53,34 +63,58 @@ export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step
   });
 }
 
-/** Undefined if there is no step to compare. */
-export function compareCourse(steps: readonly Step[], course: Course): Comparison | undefined {
+/** The schedule with the steps that the history of its run tells, unless it has stored them. */
+export async function withSteps(schedule: Schedule, folder: RunFolder, failure: Failure): Promise<Schedule> {
+  if (schedule.faults.some(({ met }) => met)) return schedule;
+  const steps = await stepsIn(folder, failure);
+  const faults = schedule.faults.map((each) => {
+    const step = steps.find(({ fromUs, fault }) => fromUs === each.fromUs && fault.kind === each.fault.kind);
+    return step ? { ...each, met: step.met } : each;
+  });
+  return { ...schedule, faults };
+}
+
+/**
+ * Undefined if there is no step to compare.
+ *
+ * @param byRole whether any node may lead, because the faults were aimed by role
+ */
+export function compareCourse(steps: readonly Step[], course: Course, byRole = false): Comparison | undefined {
   const unmatched = new Set(course.injections);
   const losses: OtherLoss[] = [];
-  let last: { step: Step; event: FaultEvent } | undefined;
+  let last: Struck | undefined;
+  let difference: string | undefined;
   for (const step of steps.toSorted((left, right) => left.fromUs - right.fromUs)) {
-    const event = matchOf(step, [...unmatched], course);
-    const difference = event ? differenceOf(step, event, course) : missed(step, course);
-    if (!event || difference) return { isReached: false, how: difference ?? '', losses: [], isCutElsewhere: false };
+    const event = matchOf(step, [...unmatched], course, byRole);
+    if (!event) return { ...OTHER_COURSE, isPlayed: false, how: difference ?? missed(step, course) };
+    const leaders = byRole ? missedElection(last, { step, event }, course) : otherLeader({ step, event }, course);
+    difference ??= leaders ?? otherOperations({ step, event }, course);
     unmatched.delete(event);
     losses.push(...otherLosses(step, event, course));
     last = { step, event };
   }
   if (!last) return undefined;
+  if (difference) return { ...OTHER_COURSE, isPlayed: true, how: difference };
   const isCutElsewhere = losses.some(({ isSpared }) => !isSpared);
   const sentences = losses.slice(0, MOST_FILES).map(({ sentence }) => sentence);
   if (losses.length > 0 && !isCutElsewhere) sentences.push('So the program now syncs sooner, or writes later.');
   if (losses.length === 0 && steps.some(({ lost = [] }) => lost.length > 0))
     sentences.push('The power failures cut the files as before.');
-  return { isReached: true, how: describeMet(last.step.met, last.event, course), losses: sentences, isCutElsewhere };
+  const how = describeMet(last.step.met, last.event, course);
+  return { isReached: true, isPlayed: true, how, losses: sentences, isCutElsewhere };
 }
 
-function matchOf({ fromUs, fault, at }: Step, events: readonly FaultEvent[], course: Course): FaultEvent | undefined {
+function matchOf(
+  { fromUs, fault, at }: Step,
+  events: readonly FaultEvent[],
+  course: Course,
+  byRole: boolean,
+): FaultEvent | undefined {
   const distanceUs = (event: FaultEvent) => Math.abs(dueUsOf(event, course) - fromUs);
   const alike = events.filter(
     (event) => event.fault.kind === fault.kind && (at ? event.at && distanceUs(event) <= SAME_WAIT_US : !event.at),
   );
-  const onSameNodes = alike.filter((event) => nodesOf(event.fault).join() === nodesOf(fault).join());
+  const onSameNodes = alike.filter((event) => !byRole && nodesOf(event.fault).join() === nodesOf(fault).join());
   return (onSameNodes.length > 0 ? onSameNodes : alike).sort((left, right) => distanceUs(left) - distanceUs(right))[0];
 }
 
@@ -90,12 +124,23 @@ function missed({ fault, at }: Step, course: Course): string {
     : `the fault "${nameOf(fault, course)}" did not happen`;
 }
 
-function differenceOf({ met }: Step, event: FaultEvent, course: Course): string | undefined {
+function otherLeader({ step: { met }, event }: Struck, course: Course): string | undefined {
+  const leader = course.leaders.at(beganUsOf(event));
+  if (met.leader === undefined || leader === met.leader) return undefined;
+  return `at ${describeEvent(event, course)}, ${leader ?? 'no node'} led, not ${met.leader}`;
+}
+
+/** If the leader had changed since the fault before, there must have been an election. Any node may win it. */
+function missedElection(before: Struck | undefined, { step, event }: Struck, course: Course): string | undefined {
+  if (step.met.leader === undefined || step.met.leader === before?.step.met.leader) return undefined;
+  const sinceUs = before ? beganUsOf(before.event) : 0;
+  if (course.leaders.electedUs.some((timeUs) => sinceUs <= timeUs && timeUs <= beganUsOf(event))) return undefined;
+  return `at ${describeEvent(event, course)}, no ${before ? 'new ' : ''}leader had been elected`;
+}
+
+function otherOperations({ step: { met }, event }: Struck, course: Course): string | undefined {
   const timeUs = beganUsOf(event);
-  const leader = course.leaders.at(timeUs);
   const when = `at ${describeEvent(event, course)}`;
-  if (met.leader !== undefined && leader !== met.leader)
-    return `${when}, ${leader ?? 'no node'} led, not ${met.leader}`;
   const lacking = (list: readonly Micros[] = [], holds: (operation: Invocation) => boolean) =>
     list.find((atUs) => !course.operations.some((each) => each.atUs === atUs && holds(each)));
   const undone = lacking(met.done, (each) => isDone(each, timeUs));

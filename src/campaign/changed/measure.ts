@@ -1,29 +1,9 @@
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Failure, nameOf } from '../../results/verdict/failure.js';
-import { cleanRunsNeeded, type FailureRate } from './clean-runs.js';
+import type { Try } from '../../results/store/strategy-states.js';
+import { type Before, type Measurement, measurementOf } from './measurement.js';
 import { independent, type Timings } from './nearby.js';
 
-/** How one try went. */
-export interface Try {
-  /**
-   * `failed`: it showed the failure. `passed`: it reached the decisive moment, and did not. `missed`: it says nothing
-   * about the failure.
-   */
-  readonly outcome: 'failed' | 'passed' | 'missed';
-  /** Another violation that it showed instead. */
-  readonly other?: Failure | undefined;
-}
-
-/** How often a failure occurs on a build. */
-export interface Measurement {
-  readonly tries: number;
-  /** The tries that reached the decisive moment, with those that failed. */
-  readonly reached: number;
-  readonly failed: number;
-  readonly others: readonly { readonly failure: Failure; readonly tries: number }[];
-  /** `gone` needs the rate of the build that had the failure. */
-  readonly conclusion: 'occurs' | 'gone' | 'undecided';
-}
+export type { Try };
 
 export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
   /**
@@ -31,7 +11,7 @@ export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
    *
    * @param upcoming the tries that follow unless the measurement ends, for threads that begin early
    */
-  play(options: Options, upcoming: readonly Options[]): Promise<Played | undefined>;
+  play(options: Options, upcoming: readonly Options[], number: number): Promise<Played | undefined>;
   readonly mostTries: number;
   /** Asked after each group of tries. Default: it ends at a conclusion. */
   isEnough?(soFar: Measurement): boolean;
@@ -44,7 +24,7 @@ export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
   /** The length of `upcoming`. Default: 0. */
   readonly ahead?: number;
   /** How often the failure occurred on the build that had it. */
-  readonly before?: FailureRate | undefined;
+  readonly before?: Before | undefined;
 }
 
 /** Plays a run over nearby timings, and counts how often it shows its failure. */
@@ -59,29 +39,13 @@ export async function measure<Options extends RunOptions, Played extends Try>(
     const length = Math.min(width + ahead, mostTries - begun);
     const upcoming = Array.from({ length }, (_, place) => timings(run, from + begun + place));
     const group = upcoming.splice(0, width);
+    const playing = group.map((options, place) => plan.play(options, upcoming, from + begun + place));
     // Let every try end before an error is thrown: each may have a cluster to stop.
-    for (const each of await Promise.allSettled(group.map((options) => plan.play(options, upcoming)))) {
+    for (const each of await Promise.allSettled(playing)) {
       if (each.status === 'rejected') throw each.reason;
       if (each.value) played.push(each.value);
     }
     if (played.length < begun + group.length || isEnough(measurementOf(played, before))) break;
   }
   return { ...measurementOf(played, before), played };
-}
-
-/** @param before how often the failure occurred on the build that had it */
-export function measurementOf(tries: readonly Try[], before?: FailureRate): Measurement {
-  const counted = (wanted: Try['outcome']) => tries.filter(({ outcome }) => outcome === wanted).length;
-  const [failed, passed] = [counted('failed'), counted('passed')];
-  const others = new Map<string, Measurement['others'][number]>();
-  for (const { other: failure } of tries)
-    if (failure) others.set(nameOf(failure), { failure, tries: (others.get(nameOf(failure))?.tries ?? 0) + 1 });
-  const isGone = before !== undefined && passed >= cleanRunsNeeded(before);
-  return {
-    tries: tries.length,
-    reached: failed + passed,
-    failed,
-    others: [...others.values()],
-    conclusion: failed > 0 ? 'occurs' : isGone ? 'gone' : 'undecided',
-  };
 }

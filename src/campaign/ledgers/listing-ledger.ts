@@ -27,7 +27,9 @@ export class ListingLedger implements Ledger {
       if (verdict === 'invalid') throw new BrokenInvariant(`${title} found a violation, but has no folder`);
       record.varied ??= [];
       const more = { ...(judgedSteps && { judgedSteps }), ...(doubt && { doubt: { ...doubt, replay } }) };
-      record.varied.push({ title, verdict, options, judgesService, counts, ...more });
+      // A proof has each of its schedules once, not for every try.
+      const { schedule: _, ...plain } = options;
+      record.varied.push({ title, verdict, options: plain, judgesService, counts, ...more });
     } else record.runs.push(entryOf(run));
     if (stored && runId !== undefined) this.environment.onRun?.(stored, title);
   }

@@ -1,8 +1,9 @@
 import { dirname } from 'node:path';
 import { type Command, Option } from 'commander';
-import { percent } from '../../campaign/strategies/prove-fix/conclude-proof.js';
+import { percent } from '../../campaign/changed/clean-runs.js';
+import { afterOf, beforeOf } from '../../campaign/strategies/prove-fix/conclude-tries.js';
 import { type ProofPlan, planProof, proveFix, resumeProof } from '../../campaign/strategies/prove-fix/prove-fix.js';
-import { findFailure } from '../../campaign/strategies/prove-fix/seen-failure.js';
+import { findFailure, toTry } from '../../campaign/strategies/prove-fix/seen-failure.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
@@ -23,7 +24,7 @@ interface ProveFixFlags extends CampaignFlags {
   readonly runs?: number;
 }
 
-/** `assay prove-fix <failed>`: repeats a failure with new seeds until it is most likely gone. */
+/** `assay prove-fix <failed>`: repeats a failure with other timings or new seeds until it is most likely gone. */
 export function addProveFix(program: Command, session: Session): void {
   const command = program
     .command('prove-fix [failed]')
@@ -41,11 +42,12 @@ export function addProveFix(program: Command, session: Session): void {
     .addHelpText(
       'after',
       `
-The failed run or campaign is given by its id, the beginning of an id, or its folder.
+The failure is a schedule file, a run, or a campaign with all its failures. Give a run or
+a campaign by its id, the beginning of an id, or its folder.
 
 Examples:
   npx assay prove-fix 20261221T123553     after the fix: as many runs as needed
-  npx assay prove-fix latest --bin fixed  the same with another program
+  npx assay prove-fix latest --bin fixed  the same, and the old program is measured
   npx assay prove-fix latest --runs 50    before the fix: how often does the failure occur?`,
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
@@ -61,8 +63,15 @@ Examples:
       const systemOptions = givenSystemOptions(command, find('system', failed[0]?.system ?? '', catalogue.systems));
       const systemFlags = flagsOfStoredSystem(command, systemOptions);
       const plan = systemFlags.length > 0 ? { ...stored, systemOptions, systemFlags } : stored;
-      session.note(explain(plan));
-      const documentOf = (campaign: unknown) => ({ rate: plan.rate, needed: plan.needed, campaign });
+      if (!plan.failure.nearby) session.note(explain(plan));
+      const documentOf = (campaign: CampaignRecord) => {
+        const failures = campaign.proof?.tried?.map((each) => ({
+          failure: each.failure,
+          before: beforeOf(each),
+          after: afterOf(each),
+        }));
+        return failures ? { failures, campaign } : { rate: plan.rate, needed: plan.needed, campaign };
+      };
       await performCampaign({ session, command, catalogue, earlier: earlier?.record, documentOf }, (environment) =>
         earlier ? resumeProof(earlier, plan, environment) : proveFix(plan, environment),
       );
@@ -88,7 +97,8 @@ async function earlierPlan(
 ): Promise<ProofPlan> {
   const { proof, seed } = record;
   if (proof === undefined) throw cannotResume(record, 'prove-fix');
-  const failure = await findFailure(new ResultsStore(dirname(folder.path)), name ?? proof.failed).catch(
+  if (proof.tried) return { ...proof, failure: toTry(proof.failed, proof.tried), seed };
+  const failure = await findFailure(new ResultsStore(dirname(folder.path)), name ?? proof.failed, true).catch(
     (error: unknown) => {
       if (!(error instanceof AssayError) || error.code !== 'not-found') throw error;
       throw new AssayError(
@@ -130,7 +140,7 @@ function explain({ failure, rate, needed }: ProofPlan): string {
 function failureRateFlag(): Option {
   return new Option(
     '--failure-rate <share>',
-    'share of runs that failed before the fix, such as 5% or 0.05 (default: as measured by the campaign; 10% for a single run)',
+    'share of runs that failed before the fix, such as 5% or 0.05 (default: measured if possible, or else 10%)',
   ).argParser((text) => {
     const [, number, sign] = /^(\d+(?:\.\d+)?|\.\d+) ?(%?)$/.exec(text) ?? [];
     const share = Number(number) / (sign === '%' ? 100 : 1);

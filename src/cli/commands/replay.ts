@@ -41,7 +41,7 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or the most of a schedule that no longer fails (default: 1, or ${TIMES_NEARBY} with options of the system)`,
+        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or of a simulated schedule, with other timings (default: 1, or up to ${TIMES_NEARBY} if options of the system end its failure)`,
         { min: 1, max: 10_000 },
       ),
     )
@@ -121,8 +121,12 @@ async function replayOnce(
     shown = (await examineLostFailure({ loaded, failure, again, course, tries }, store, session)) ?? again;
   } else if (isLost && options.schedule) {
     session.print(
-      `This schedule did not lead to ${failure.rule}. Other timing still may: search again to confirm a fix.`,
+      `This schedule did not lead to ${failure.rule}. Other timing still may: \`assay prove-fix\` confirms a fix.`,
     );
+  } else if (failure && options.schedule && !again.error && (flags.times ?? 1) > 1) {
+    const { tellHowOften } = await import('../how-often.js');
+    const measured = await tellHowOften(loaded, failure, (flags.times ?? 1) - 1, session);
+    return session.printJson({ ...shown, measured });
   }
   session.printJson(shown);
 }

@@ -1,7 +1,11 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { asUtf8 } from '../../core/reading/encoding.js';
+import { isFile } from '../../core/reading/files.js';
 import { decoded, readBytes } from '../../core/reading/read-bytes.js';
 import { parseEditedJson } from './edited-json.js';
+import { RUN_RECORD_FILE } from './results.js';
 import { type RunOptions, runOptionsSchema } from './run-record.js';
 import { type Schedule, scheduleSchema } from './schedule.js';
 
@@ -36,4 +40,10 @@ export async function readScheduleFile(file: string): Promise<ScheduledRun> {
   const wayOut = `Correct it, or have \`assay shrink RUN\` write a new ${SCHEDULE_FILE}.`;
   const { format: _, ...options } = parseEditedJson(file, text, fileSchema, { what: 'a schedule', wayOut });
   return { ...options, nemeses: [] };
+}
+
+/** Whether the name is a schedule file. Any other file in a run's folder stands for that run. */
+export function isScheduleFile(name: string): boolean {
+  if (!isFile(name)) return false;
+  return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
 }

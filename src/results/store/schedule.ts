@@ -171,6 +171,11 @@ export const scheduleSchema = z.strictObject({
     .optional(),
   /** Changing this number gives the cluster different timeouts and delays, but the same operations. */
   timing: z.number().int().nonnegative().optional(),
+  /**
+   * The leader when the load began. With it, the nodes of operations, of `at` and of `after` are swapped as those of the
+   * faults are, from the start of the load on.
+   */
+  firstLeader: z.string().optional(),
   /** The load begins this much later, and so meets the cluster's timers a little differently. */
   delayUs: timeUs.optional(),
   /** The hash of the guest's program with which the schedule showed its violation. */

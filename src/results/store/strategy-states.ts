@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
 import { commandCountsSchema, runOptionsSchema } from './run-record.js';
+import { failureSchema } from './schedule.js';
 import { triggerCountsSchema } from './sightings.js';
 import { timeSpentSchema } from './time-spent.js';
 
@@ -155,6 +156,38 @@ export const explorationStateSchema = z.object({
   }),
 });
 
+/** How one try of a failure went. */
+const trySchema = z.object({
+  /**
+   * `failed`: it showed the failure. `passed`: it reached the decisive moment, and did not. `diverted`: it had all its
+   * faults, but they met something else. `missed`: it says nothing about the failure.
+   */
+  outcome: z.enum(['failed', 'passed', 'diverted', 'missed']),
+  /** Why it did not reach the moment. A clause without a full stop. */
+  why: z.string().optional(),
+  /** Another violation that it showed instead. */
+  other: failureSchema.optional(),
+  /** Absent: it had a timing of its own. `close` tries share most of that of the failed run; `wide` ones have another pace. */
+  kind: z.enum(['close', 'wide']).optional(),
+});
+
+const numberedTrySchema = trySchema.extend({ number: natural });
+
+/** A failure that a proof plays over nearby timings. */
+const triedFailureSchema = z.object({
+  failure: failureSchema,
+  options: runOptionsSchema,
+  /** The tries of the build that had the failure, and of the one to be proved. */
+  before: z.array(numberedTrySchema),
+  after: z.array(numberedTrySchema),
+  /** Whether `before` comes from an earlier proof. */
+  isInherited: z.boolean().optional(),
+  /** The share of tries that is assumed to have failed, and why, unless `before` tells it. */
+  assumed: z.object({ rate: z.number(), why: z.string() }).optional(),
+  /** Whether it needs no further try. */
+  isSettled: z.boolean(),
+});
+
 export const proofStateSchema = z.object({
   /** Id of the run or campaign that failed, and the names of its violations. */
   failed: z.string(),
@@ -173,6 +206,8 @@ export const proofStateSchema = z.object({
   again: z.array(z.string()),
   /** The options that replace those of the failed runs, such as the fixed program. */
   systemOptions: z.record(z.string(), z.string()).optional(),
+  /** Only in a proof by nearby timings, for which `rate`, `needed` and `again` mean nothing. */
+  tried: z.array(triedFailureSchema).optional(),
 });
 
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;
@@ -180,4 +215,7 @@ export type ClassicsState = z.infer<typeof classicsSchema>;
 export type HuntState = z.infer<typeof huntStateSchema>;
 export type ExplorationState = z.infer<typeof explorationStateSchema>;
 export type ProofState = z.infer<typeof proofStateSchema>;
+export type Try = z.infer<typeof trySchema>;
+export type NumberedTry = z.infer<typeof numberedTrySchema>;
+export type TriedFailure = z.infer<typeof triedFailureSchema>;
 export type Place = z.infer<typeof placeSchema>;

@@ -28,24 +28,34 @@ interface ScheduleContext {
   readonly leader: () => NodeId | undefined;
   /** Without it, faults begin at their times. */
   readonly watch?: ScheduleWatch | undefined;
+  /** The run's roles, if more than its faults follow them. */
+  readonly roles?: Roles | undefined;
 }
 
 /** Injects and heals the faults at their times. */
 export async function playFaults(faults: readonly ScheduledFault[], context: ScheduleContext): Promise<void> {
   const { clock, injector, signal, functions, endUs, watch, startUs = clock.nowUs() } = context;
-  const roles = new Roles();
+  const roles = context.roles ?? new Roles();
   const leftUntil = (timeUs: Micros) => Math.max(0, startUs + timeUs - clock.nowUs());
   await Promise.all(
     faults.map(async (entry) => {
       const { fromUs, untilUs, nemesis, fault: scheduled, leader, at, after } = entry;
       const follows = watch && after && after.atUs < fromUs;
       await (follows ? watch.landmarks.sleep(clock, fromUs, after) : sleep(clock, leftUntil(fromUs)));
+      // The node that enters the function must be the one that the fault hits, so its role is settled first.
+      const isCast = at !== undefined && context.roles !== undefined;
+      if (isCast) roles.align(leader, context.leader());
       const entered =
         at &&
-        (await functions?.next({ ...at, functions: named(at.function, functions, 'the schedule'), untilUs: endUs }));
+        (await functions?.next({
+          ...at,
+          node: isCast ? roles.playerOf(at.node) : at.node,
+          functions: named(at.function, functions, 'the schedule'),
+          untilUs: endUs,
+        }));
       if (at && !entered) return;
       const lateUs = entered ? clock.nowUs() - startUs - fromUs : 0;
-      const fault = roles.cast(scheduled, leader, context.leader());
+      const fault = roles.cast(scheduled, isCast ? undefined : leader, context.leader());
       // Wait until earlier faults have released this fault's nodes: healing them may take longer than when the schedule
       // was recorded.
       const isHold = entered !== undefined && stallsThread(fault);
@@ -73,12 +83,14 @@ function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): AimedLosses | u
  *
  * @param onSkipped tells the workload that the operation had no effect
  * @param onTaken gets the number of each drawn operation that is not skipped, if the workload may have simpler ones
+ * @param roles they rename the nodes that the list names
  */
 export function listedOperations(
   workload: WorkloadRun,
   { operations: listed, renewals = [], simpler = [] }: Pick<Schedule, 'operations' | 'renewals' | 'simpler'>,
   onSkipped: (operation: Operation) => void,
   onTaken?: (number: number, simpler: () => Iterable<Operation>) => void,
+  roles?: Roles,
 ): () => Operation {
   let drawn = 0;
   let taken = 0;
@@ -88,8 +100,9 @@ export function listedOperations(
     return workload.next();
   };
   return () => {
-    const { operation, number = drawn, node } = listed?.[taken++] ?? {};
-    if (operation) return operation;
+    const { operation, number = drawn, node: part = operation?.node } = listed?.[taken++] ?? {};
+    const node = part && (roles?.playerOf(part) ?? part);
+    if (operation) return roles && node ? { ...operation, node } : operation;
     while (drawn < number) onSkipped(draw());
     if (!simplerThan) return aimedAt(draw(), node);
     const own = drawn;

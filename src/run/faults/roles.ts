@@ -30,15 +30,24 @@ export class Roles {
    * `leader` the one that leads now.
    */
   cast(fault: Fault, scheduled: NodeId | undefined, leader: NodeId | undefined): Fault {
-    if (scheduled !== undefined && leader !== undefined) {
-      const [formerPart = leader] = [...this.players].find(([, player]) => player === leader) ?? [];
-      this.players.set(formerPart, this.playerOf(scheduled));
-      this.players.set(scheduled, leader);
-    }
+    this.align(scheduled, leader);
     return this.players.size === 0 ? fault : (renamedFault(fault, (node) => [this.playerOf(node)]) ?? fault);
   }
 
-  private playerOf(part: NodeId): NodeId {
+  /** Lets the node that leads now take the place of the one that led in the schedule. */
+  align(scheduled: NodeId | undefined, leader: NodeId | undefined): void {
+    if (scheduled === undefined || leader === undefined) return;
+    this.players.set(this.partOf(leader), this.playerOf(scheduled));
+    this.players.set(scheduled, leader);
+  }
+
+  /** This run's node for a name in the schedule. */
+  playerOf(part: NodeId): NodeId {
     return this.players.get(part) ?? part;
+  }
+
+  /** The schedule's name for a node of this run. */
+  partOf(node: NodeId): NodeId {
+    return [...this.players].find(([, player]) => player === node)?.[0] ?? node;
   }
 }

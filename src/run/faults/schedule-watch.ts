@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { kindOfStep } from '../../core/history/signs.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { aimAt } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
@@ -9,6 +10,7 @@ import type { Landmark, Schedule, ScheduledFault } from '../../results/store/sch
 import { findingOf } from '../../results/verdict/failure.js';
 import { Course } from '../record/course.js';
 import { Landmarks } from './landmarks.js';
+import type { Roles } from './roles.js';
 
 interface Strike {
   readonly timeUs: Micros;
@@ -24,12 +26,17 @@ export class ScheduleWatch {
   private readonly course = new Course();
   private readonly strikes = new Map<ScheduledFault, Strike>();
 
-  /** @param hasGuests only their calls take time, and only their disks tell what they lose */
+  /**
+   * @param hasGuests only their calls take time, and only their disks tell what they lose
+   * @param roles with them, events name their nodes as the schedule does
+   */
   constructor(
     private readonly schedule: Schedule,
     private readonly hasGuests: boolean,
+    roles?: Roles,
   ) {
     const { course } = this;
+    const part = (node: NodeId) => roles?.partOf(node) ?? node;
     let isUnderLoad = false;
     const pass = (timeUs: Micros, event: string) => isUnderLoad && this.landmarks.pass(event, timeUs - course.startUs);
     this.listeners = {
@@ -39,8 +46,8 @@ export class ScheduleWatch {
         if (event.kind === 'ok') pass(event.timeUs, `ok: ${event.f} ${event.key ?? ''}`.trim());
       },
       ...(hasGuests && {
-        onSend: (timeUs, { from, to }) => pass(timeUs, `${from}: send to ${to}`),
-        onDiskStep: (timeUs, node, step, path) => pass(timeUs, `${node}: ${kindOfStep(step, path)}`),
+        onSend: (timeUs, { from, to }) => pass(timeUs, `${part(from)}: send to ${part(to)}`),
+        onDiskStep: (timeUs, node, step, path) => pass(timeUs, `${part(node)}: ${kindOfStep(step, path)}`),
         onDiskLoss: course.onDiskLoss,
       }),
     };

@@ -29,14 +29,14 @@ export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void
 }
 
 /** Aims a schedule's faults, and stores with them what they followed, met and lost. */
-export function addScheduleWatch({ plan, hooks, hasGuests, folder }: RunContext): ScheduleWatch | undefined {
+export function addScheduleWatch({ plan, hooks, hasGuests, folder, roles }: RunContext): ScheduleWatch | undefined {
   const { schedule } = plan.options;
   if (!schedule || !plan.traits.replayable) return undefined;
   // The shrinker's tries are not stored, but it needs to know what their power failures lost.
   const losesFiles = hasGuests && schedule.faults.some(({ fault }) => fault.kind === 'power');
   const isWatched = (schedule.shows && (folder || losesFiles)) || schedule.faults.some(({ after }) => after);
   if (!isWatched) return undefined;
-  const watch = new ScheduleWatch(schedule, hasGuests);
+  const watch = new ScheduleWatch(schedule, hasGuests, roles);
   hooks.add({
     ...watch.listeners,
     recordFields: ({ options, checks }) => ({ options: { ...options, schedule: watch.annotated(checks) ?? schedule } }),

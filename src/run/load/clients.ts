@@ -119,8 +119,12 @@ export class Clients {
     };
     clock.setTimer(EXPIRY_INTERVAL_US, expire);
     const listed = schedule?.operations;
-    const draw = listedOperations(workload, schedule ?? {}, skip, (number, simpler) =>
-      environment.onDraw?.({ number, timeUs: clock.nowUs(), simpler }),
+    const draw = listedOperations(
+      workload,
+      schedule ?? {},
+      skip,
+      (number, simpler) => environment.onDraw?.({ number, timeUs: clock.nowUs(), simpler }),
+      this.run.roles,
     );
     if (options.nodeClients) {
       const newClient = (process: ProcessId, home: NodeId): Client => this.newClient(process, { timeoutMs, home });

@@ -12,12 +12,15 @@ import { type Finding, provenAtUs } from '../../results/verdict/findings.js';
 export class Leaders {
   /** Each node that began to lead, oldest first. */
   readonly all: { readonly fromUs: Micros; readonly node: NodeId }[] = [];
+  /** When a node began to lead, also if it had led before. */
+  readonly electedUs: Micros[] = [];
   /** The nodes that currently report themselves as leader, each with its term. */
   private readonly leading = new Map<NodeId, number>();
 
   observe({ timeUs, node, status }: StatusEvent): void {
     const { up, term = 0 } = status;
     if (!up || !leads(node, status)) return void this.leading.delete(node);
+    if (this.leading.get(node) !== term) this.electedUs.push(timeUs);
     this.leading.set(node, term);
     const isHighest = [...this.leading.values()].every((other) => other <= term);
     if (isHighest && this.all.at(-1)?.node !== node) this.all.push({ fromUs: timeUs, node });

@@ -2,10 +2,11 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignEvidence, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { ProofState } from '../../../results/store/strategy-states.js';
 import { isOfShard } from '../../campaign.js';
-import { CONFIDENCE, chanceOfLuck } from '../../changed/clean-runs.js';
+import { CONFIDENCE, chanceOfLuck, confidenceOf, percent } from '../../changed/clean-runs.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
+import { evidenceOfTries, mergeTries, progressOfTries } from './conclude-tries.js';
 
 /**
  * Runs with too little evidence are replaced by new ones, until the total reaches this multiple of the planned runs.
@@ -17,6 +18,10 @@ const REPLACED: readonly unknown[] = ['thin-evidence', 'excused'];
 export const REPEAT: Rules = {
   conclude(record) {
     const { proof, finished, shard, runs, varied = [] } = record;
+    if (proof?.tried) {
+      const progress = progressOfTries(proof, shard?.of);
+      return { finished, progress, ...(!shard && { evidence: evidenceOfTries(record) }) };
+    }
     const own = (length = 0) => Array.from({ length }).filter((_, index) => isOfShard(index, shard)).length;
     const done = titlesMade(record, isInterrupted).size;
     const spoilt = [...runs, ...varied].filter(
@@ -28,21 +33,30 @@ export const REPEAT: Rules = {
     const progress = { done, of: Math.max(done, own(proof?.again.length) + drawn) };
     // Evidence is judged only for a whole proof, not for a shard.
     if (!finished || shard || !proof) return { finished, progress };
-    const evidence = evidenceOf(proof, runs);
+    const evidence = evidenceOf(proof, runs, progress.done < progress.of);
     if (varied.length > 0) {
       evidence.summary += ` Not counted: ${count(varied.length, 'varied run')} with slow service, which the campaign did not judge either.`;
     }
     return { finished, progress, evidence };
   },
+  merge(shards) {
+    const [proof, tried] = [shards[0]?.proof, mergeTries(shards)];
+    return proof && tried ? { proof: { ...proof, tried } } : {};
+  },
 };
 
 /** Whether `--resume` could change the verdict of a proof, or complete its measurement. */
 export function hasRunsLeft({ proof, finished, progress, verdict, runs }: CampaignRecord): boolean {
+  if (proof?.tried) return proof.tried.some(({ isSettled }) => !isSettled);
   if (verdict === 'invalid' && !proof?.measures) return false;
   return !finished || (progress !== undefined && progress.done < progress.of) || runs.some(isRepeatedByResume);
 }
 
-function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly CampaignRun[]): CampaignEvidence {
+function evidenceOf(
+  { rate, needed, causes, again }: ProofState,
+  runs: readonly CampaignRun[],
+  hasMore: boolean,
+): CampaignEvidence {
   const drawn = runs.filter(({ title }) => !again.includes(title));
   const failed = runs.filter(({ verdict }) => verdict === 'invalid');
   if (failed.length > 0) {
@@ -60,18 +74,13 @@ function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly 
     return { verdict: 'invalid', summary: `${what}. ${extent}` };
   }
   const clean = drawn.filter(({ verdict }) => verdict === 'valid').length;
-  const confidence = `${(Math.floor((1 - chanceOfLuck(rate, clean)) * 1000) / 10).toFixed(1)} %`;
+  const confidence = confidenceOf(chanceOfLuck(rate, clean));
   const condition = 'assumed' in rate ? `, if it used to occur in ${percent(rate.assumed)} of all runs or more` : '';
   const summary = `${count(clean, 'clean run')} with new seeds give a confidence of ${confidence} that the failure is gone${condition}.`;
   if (clean >= needed) return { verdict: 'valid', summary };
-  return {
-    verdict: 'unknown',
-    summary,
-    wayOut: `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. Repeat the proof with --runs and a higher number.`,
-  };
-}
-
-/** Formats a share as a percentage, such as "10 %" or "0.5 %". */
-export function percent(share: number): string {
-  return `${Number((share * 100).toPrecision(3))} %`;
+  const way = hasMore
+    ? 'The proof has runs left: continue it with --resume.'
+    : 'Repeat the proof with --runs and a higher number.';
+  const wayOut = `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. ${way}`;
+  return { verdict: 'unknown', summary, wayOut };
 }

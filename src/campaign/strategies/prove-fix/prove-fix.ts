@@ -4,11 +4,11 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { ResultsStore, type RunFolder } from '../../../results/store/results.js';
-import type { ProofState } from '../../../results/store/strategy-states.js';
+import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { mayRepeat } from '../../../results/verdict/doubt.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { withOptions } from '../../../run/record/replay-command.js';
+import { quote, withOptions } from '../../../run/record/replay-command.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { cleanRunsNeeded } from '../../changed/clean-runs.js';
@@ -16,7 +16,10 @@ import type { CampaignEnvironment } from '../../environment.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import type { RunRequest } from '../../run-request.js';
 import { oneRun, type Strategy, type Turn } from '../../strategy.js';
+import { withBudget } from '../../time-budget.js';
 import { hasRunsLeft, MOST_REPLACED, REPEAT } from './conclude-proof.js';
+import { NearbyStrategy } from './nearby-strategy.js';
+import { planTries } from './plan-tries.js';
 import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 
 export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures' | 'systemOptions'> {
@@ -24,6 +27,8 @@ export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' |
   readonly seed: number;
   /** The flags that gave `systemOptions`. */
   readonly systemFlags?: readonly string[];
+  /** The share of runs that fail, if the user gave it. */
+  readonly givenRate?: number | undefined;
 }
 
 /** Assumed share of runs that fail, if only one run is known. */
@@ -48,31 +53,36 @@ export function planProof(
     runs: given.runs ?? needed,
     measures: given.runs !== undefined,
     seed: given.seed,
+    givenRate: given.rate,
   };
 }
 
 /**
  * Repeats the failed runs with their own seeds, and then performs runs with new seeds. It ends at the first violation,
- * unless the user gave a number of runs (`plan.measures`).
+ * unless the user gave a number of runs (`plan.measures`). Failures with schedules get nearby timings instead, and each
+ * its own result.
  *
  * @throws AssayError if the failed run is not possible here, before the first run
  */
-export async function proveFix(plan: ProofPlan, environment: CampaignEnvironment): Promise<Campaign> {
-  const { failure, seed, systemFlags: __, ...state } = plan;
+export async function proveFix(plan: ProofPlan, given: CampaignEnvironment): Promise<Campaign> {
+  const { failure, seed, systemFlags: __, givenRate: ___, ...state } = plan;
+  const environment = withBudget(given);
   const { catalogue, store, shard } = environment;
   requireJobs(environment);
   const [first] = failure.failed as [SeenRun];
   const { judgesService: _, ...options } = changed(first, plan);
   const planned = await planRun(options, catalogue);
   const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
-  const again = failure.failed.map((run) => requestOf(run, AGAIN).title);
+  const again = failure.nearby ? [] : failure.failed.map((run) => requestOf(run, AGAIN).title);
+  const tried: TriedFailure[] = [];
+  for (const each of failure.nearby ?? []) tried.push(await planTries(each, plan, environment));
   const { folder, record } = createCampaign(store, {
     system,
     profile: 'prove-fix',
     seed,
     command: commandOf(plan),
     backends: [...new Set([...failure.failed, ...failure.population].map(({ backend }) => backend))],
-    proof: { ...state, failed: failure.id, causes: [...failure.causes], again },
+    proof: { ...state, failed: failure.id, causes: [...failure.causes], again, ...(failure.nearby && { tried }) },
     ...(words && { words }),
     ...(shard && { shard }),
   });
@@ -99,8 +109,11 @@ function prove(
   folder: RunFolder,
   record: CampaignRecord,
   plan: ProofPlan,
-  environment: CampaignEnvironment,
+  given: CampaignEnvironment,
 ): Promise<Campaign> {
+  const environment = withBudget(given);
+  if (record.proof?.tried)
+    return runCampaign(folder, record, new NearbyStrategy(record, record.proof, environment), environment);
   const strategy = new RepeatStrategy(record, plan, environment.catalogue);
   return runCampaign(folder, record, strategy, { ...environment, failFast: environment.failFast || !plan.measures });
 }
@@ -183,5 +196,5 @@ function commandOf({ failure, rate, runs, measures, seed, systemFlags = [] }: Pr
     `--seed ${seed}`,
     ...systemFlags,
   ];
-  return `npx assay prove-fix ${failure.id} ${flags.join(' ')}`;
+  return `npx assay prove-fix ${quote(failure.id)} ${flags.join(' ')}`;
 }

@@ -5,10 +5,20 @@ import { CAMPAIGN_FILES, type CampaignRun } from '../../../results/store/campaig
 import { campaignIn, openCampaign } from '../../../results/store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../../results/store/results.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
+import { isScheduleFile } from '../../../results/store/schedule-file.js';
 import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
+import { nameOf } from '../../../results/verdict/failure.js';
 import { causeNameOf } from '../../../results/verdict/findings.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
+import {
+  type FailureToTry,
+  failureInFile,
+  failureInRun,
+  failuresOfProof,
+  failuresOfSearch,
+  needsSchedule,
+} from './tried-failures.js';
 
 /** The options of a run, and whether its campaign counted slow service as a failure. Default: it did. */
 export type SeenRun = RunOptions & Pick<CampaignRun, 'judgesService'>;
@@ -28,6 +38,8 @@ export interface SeenFailure {
   readonly failed: readonly SeenRun[];
   /** The runs that could have failed, and are repeated with new seeds. */
   readonly population: readonly SeenRun[];
+  /** Present if the failures are proved over nearby timings. `population` is then empty. */
+  readonly nearby?: readonly FailureToTry[];
 }
 
 /**
@@ -37,15 +49,23 @@ export interface SeenFailure {
 export const AGAIN = 'again: ';
 
 /**
- * Finds a failure by the id or folder of its run or campaign.
+ * Finds a failure by the id or folder of its run or campaign, or by its schedule file.
  *
  * In a campaign, the failure rate is taken over all runs on the same backends. Counting only the runs with the options
  * of a failed run would select them in hindsight, and overstate the rate.
  *
+ * @param bySeeds whether even a run with episodes is repeated with new seeds, as older proofs did
  * @throws AssayError if there is no such run or campaign, or if it found no violation
  */
-export async function findFailure(store: ResultsStore, name: string): Promise<SeenFailure> {
-  return isRun(store, name) ? failureOfRun(store, name) : failureOfCampaign(store, name);
+export async function findFailure(store: ResultsStore, name: string, bySeeds = false): Promise<SeenFailure> {
+  if (isScheduleFile(name)) return toTry(name, [await failureInFile(name)]);
+  return isRun(store, name) ? failureOfRun(store, name, bySeeds) : failureOfCampaign(store, name, bySeeds);
+}
+
+export function toTry(id: string, nearby: readonly FailureToTry[]): SeenFailure {
+  if (nearby.length === 0) throw noViolation(id);
+  const causes = nearby.map(({ failure }) => nameOf(failure));
+  return { id, causes, seen: undefined, failed: nearby.map(({ options }) => options), population: [], nearby };
 }
 
 /** Whether the name means a run. As in other commands, `latest` means the latest run. */
@@ -54,17 +74,11 @@ function isRun(store: ResultsStore, name: string): boolean {
   return existsSync(resolve(name)) || store.named(name).length > 0;
 }
 
-async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFailure> {
+async function failureOfRun(store: ResultsStore, name: string, bySeeds: boolean): Promise<SeenFailure> {
   const folder = store.open(name);
   const run = await folder.readRecord();
   if (run.verdict !== 'invalid') throw noViolation(run.id);
-  if (run.options.schedule) {
-    throw new AssayError(
-      'bad-argument',
-      `${run.id} follows a schedule that works only with its own seed, so clean runs with other seeds would prove nothing`,
-      'Name the run from which it was shrunk, or repeat the search that found it. `assay replay --times 6` tries this one with slightly other timing.',
-    );
-  }
+  if (!bySeeds && needsSchedule(run)) return toTry(run.id, [await failureInRun(folder)]);
   const options = [
     {
       ...relocated(storedOptions({ ...run, options: optionsToRepeat(run) }), run),
@@ -89,23 +103,28 @@ function inItsCampaign(run: RunFolder): CampaignRun | undefined {
   return undefined;
 }
 
-async function failureOfCampaign(store: ResultsStore, name: string): Promise<SeenFailure> {
+async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boolean): Promise<SeenFailure> {
   const { folder, record } = await openCampaign(store, name);
-  if (record.failures?.length) {
-    const run = record.failures.find(({ smallest }) => smallest?.runId && !smallest.options.schedule)?.smallest;
-    const wayOut = `${run ? `Name one of its runs, such as ${run.runId}, or repeat` : 'Repeat'} the search: ${record.command}`;
-    throw new AssayError('bad-argument', `${record.id} is a search, which keeps no list of its runs`, wayOut);
-  }
+  const results = dirname(folder.path);
+  if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
+  const { tried, systemOptions = {} } = record.proof ?? {};
+  if (tried) return toTry(record.id, failuresOfProof(tried, systemOptions));
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
   if (causes.length === 0) throw noViolation(record.id);
+  const folderOf = ({ runId }: CampaignRun) => new RunFolder(join(results, runId));
+  const shown = await Promise.all(causes.map(({ shortest }) => folderOf(shortest).readRecord()));
+  if (!bySeeds && !record.proof && shown.some(needsSchedule)) {
+    const failures = causes.map(({ shortest }) => failureInRun(folderOf(shortest), shortest.failure));
+    return toTry(record.id, await Promise.all(failures));
+  }
   const backends = new Set(causes.flatMap(({ runs }) => runs.map(({ backend }) => backend)));
   // Leave runs that repeated a failure with its own seed out of the rate, because they were not drawn at random.
   const isAgain = (title: string) => record.proof?.again.includes(title) ?? title.startsWith(AGAIN);
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
     backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
   const drawn = record.runs.filter(isDrawn);
-  const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => {
-    const run = await new RunFolder(join(dirname(folder.path), runId)).readRecord();
+  const optionsOf = async (listed: CampaignRun): Promise<SeenRun> => {
+    const [run, { judgesService }] = [await folderOf(listed).readRecord(), listed];
     return { ...storedOptions({ ...run, options: optionsToRepeat(run) }), judgesService };
   };
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));

@@ -1,0 +1,101 @@
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { NumberedTry, Try } from '../../results/store/strategy-states.js';
+import { measure } from './measure.js';
+import { type Before, LEAST_CLEAN, lacking, type Measurement, measurementOf, neededAfter } from './measurement.js';
+import { closest, independent, type Timings, wide } from './nearby.js';
+
+/** What names a try of a run. */
+export type TryId = Pick<NumberedTry, 'kind' | 'number'>;
+
+/** Plays the tries on one build. */
+export interface Build {
+  /** Undefined if the try was not made. That ends the measurement. */
+  play(options: RunOptions, id: TryId): Promise<Try | undefined>;
+  /** How many tries are played at once. */
+  readonly width: number;
+  /** The most tries of one kind. */
+  readonly mostTries: number;
+  /** The number of the first timing. It must not be 0, which is that of the failed run. */
+  readonly from: number;
+}
+
+/** With fewer failures, the rate is so uncertain that the new build needs more tries than the old one saves. */
+const ENOUGH_FAILURES = 4;
+
+/** After this many tries that another violation spoilt, further ones are not worth their reports. */
+const MOST_SPOILT = 5;
+
+/** After this many tries without one that had all its faults, the schedule does not fit the build. */
+const MOST_MISSED = 12;
+
+const TIMINGS: Readonly<Record<NonNullable<Try['kind']>, Timings>> = { close: closest, wide };
+
+/** Plays tries of one kind, from the build's first timing or else from that of the failed run. */
+export async function triesOf(
+  run: RunOptions,
+  build: Build,
+  plan: { readonly kind?: Try['kind']; readonly mostTries?: number; isEnough?(soFar: Measurement): boolean },
+): Promise<readonly NumberedTry[]> {
+  const { kind, ...end } = plan;
+  const { played } = await measure(run, {
+    width: build.width,
+    mostTries: build.mostTries,
+    from: kind === 'close' ? 0 : build.from,
+    timings: kind ? TIMINGS[kind] : independent,
+    async play(options, _, number) {
+      const id = { number, ...(kind && { kind }) };
+      const tried = await build.play(options, id);
+      return tried && { ...tried, ...id };
+    },
+    ...end,
+  });
+  return played;
+}
+
+/** Measures the build that had the failure, as exactly as pays. */
+export function measureOld(run: RunOptions, build: Build): Promise<readonly NumberedTry[]> {
+  return triesOf(run, build, {
+    isEnough: (soFar) =>
+      soFar.failed >= ENOUGH_FAILURES ||
+      neededAfter(soFar).played <= LEAST_CLEAN ||
+      // The second half of the tries would hardly bring enough failures.
+      (soFar.failed === 0 && soFar.tries >= build.mostTries / 2),
+  });
+}
+
+/** Whether the failure was so rare that the most tries of a build could not tell that it is gone. */
+export function isTooRare(before: Before, mostTries: number): boolean {
+  return !('assumed' in before) && (before.failed < 2 || neededAfter(before).reached > mostTries);
+}
+
+/**
+ * Measures a changed build until the failure occurs, or is gone, or until further tries promise nothing.
+ *
+ * @param parts how many machines each make as many tries as this one
+ */
+export async function measureNew(run: RunOptions, build: Build, before: Before, parts = 1): Promise<Measurement> {
+  const ofAll = (own: Measurement) => ({
+    reached: parts * own.reached,
+    diverted: parts * own.diverted,
+    wide: parts * own.wide,
+  });
+  const isHopeless = ({ tries, reached, diverted, wide: paced, others }: Measurement) => {
+    const spoilt = Math.min(tries - reached - diverted - paced, Math.max(0, ...others.map((each) => each.tries)));
+    return spoilt >= MOST_SPOILT || (tries >= MOST_MISSED && reached + diverted + paced === 0);
+  };
+  const { played: needed } = neededAfter(before);
+  /** Whether only wide tries are missing, and fewer than it would take to reach the moment often enough. */
+  const widens = (own: Measurement) => {
+    const { sameCourse, otherCourse } = lacking(ofAll(own), before);
+    return own.failed === 0 && otherCourse === needed && sameCourse * own.tries > needed * own.reached;
+  };
+  const tries = await triesOf(run, build, {
+    isEnough: (own) => own.failed > 0 || lacking(ofAll(own), before).sameCourse === 0 || widens(own) || isHopeless(own),
+  });
+  if (!widens(measurementOf(tries))) return measurementOf(tries, before);
+  const paced = await triesOf(run, build, {
+    kind: 'wide',
+    isEnough: (own) => own.failed > 0 || ofAll(own).wide >= needed || isHopeless(own),
+  });
+  return measurementOf([...tries, ...paced], before);
+}

@@ -1,0 +1,89 @@
+import type { Try } from '../../results/store/strategy-states.js';
+import { type Failure, nameOf } from '../../results/verdict/failure.js';
+import { chanceOfLuck, cleanRunsNeeded, type FailureRate } from './clean-runs.js';
+
+/** How often a failure occurs on a build. */
+export interface Measurement {
+  readonly tries: number;
+  readonly failed: number;
+  /** The tries with timings of their own that reached the decisive moment, and all that failed. */
+  readonly reached: number;
+  /** The tries with timings of their own that had all their faults, but took another course. */
+  readonly diverted: number;
+  /** The tries at another pace that had all their faults. */
+  readonly wide: number;
+  readonly others: readonly { readonly failure: Failure; readonly tries: number }[];
+  /** Only a comparison with the build that had the failure gives `gone`. */
+  readonly conclusion: 'occurs' | 'gone' | 'undecided';
+}
+
+type Counts = Pick<Measurement, 'failed' | 'reached' | 'diverted'>;
+
+/** How often the failure occurred on the build that had it: in tries with timings of their own, or by assumption. */
+export type Before = Counts | { readonly assumed: number };
+
+/** A changed build may fail less often than the one that was measured, so even a sure failure needs this many tries. */
+export const LEAST_CLEAN = 8;
+
+export function measurementOf(tries: readonly Try[], before?: Before): Measurement {
+  const counted = (kind: Try['kind'], wanted: Try['outcome']) =>
+    tries.filter((each) => each.kind === kind && each.outcome === wanted).length;
+  const failed = tries.filter(({ outcome }) => outcome === 'failed').length;
+  const others = new Map<string, Measurement['others'][number]>();
+  for (const { other: failure } of tries)
+    if (failure) others.set(nameOf(failure), { failure, tries: (others.get(nameOf(failure))?.tries ?? 0) + 1 });
+  const counts = {
+    tries: tries.length,
+    failed,
+    reached: failed + counted(undefined, 'passed'),
+    diverted: counted(undefined, 'diverted'),
+    wide: counted('wide', 'passed') + counted('wide', 'diverted'),
+    others: [...others.values()],
+  };
+  const isGone =
+    before !== undefined &&
+    ('assumed' in before || before.failed > 0) &&
+    Math.min(...Object.values(lacking(counts, before))) === 0;
+  return { ...counts, conclusion: failed > 0 ? 'occurs' : isGone ? 'gone' : 'undecided' };
+}
+
+/**
+ * The clean tries that a build needs: those that `reached` the moment. But a fix may itself change the course. Then it
+ * needs the `played` ones, whatever their faults met, and as many again at another pace. Those would show the failure
+ * of a build that has only become slower or faster.
+ */
+export function neededAfter(before: Before): { readonly reached: number; readonly played: number } {
+  const needed = (rate: FailureRate) =>
+    'assumed' in rate ? cleanRunsNeeded(rate) : Math.max(LEAST_CLEAN, cleanRunsNeeded(rate));
+  const { reached, played } = ratesOf(before);
+  return { reached: needed(reached), played: needed(played) };
+}
+
+/** How many clean tries are still missing for each of the two ways of {@link neededAfter}. */
+export function lacking(
+  { reached, diverted, wide }: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
+  before: Before,
+): { readonly sameCourse: number; readonly otherCourse: number } {
+  const needed = neededAfter(before);
+  return {
+    sameCourse: Math.max(0, needed.reached - reached),
+    otherCourse: Math.max(0, needed.played - reached - diverted) + Math.max(0, needed.played - wide),
+  };
+}
+
+/** The probability that a build which still has the failure gives these clean tries. */
+export function luckOf(clean: Measurement, before: Before): number {
+  const { reached, played } = ratesOf(before);
+  return lacking(clean, before).otherCourse === 0
+    ? chanceOfLuck(played, clean.reached + clean.diverted)
+    : chanceOfLuck(reached, clean.reached);
+}
+
+function ratesOf(before: Before): Record<'reached' | 'played', FailureRate> {
+  if ('assumed' in before) return { reached: before, played: before };
+  const { failed, reached, diverted } = before;
+  // A measurement ends at a failure, which overstates the rate. Without that try, luck is exact for any true rate.
+  const last = Math.min(1, failed);
+  const among = (runs: number) => ({ failed: failed - last, runs: runs - last });
+  return { reached: among(reached), played: among(reached + diverted) };
+}

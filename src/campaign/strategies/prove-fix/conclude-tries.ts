@@ -1,0 +1,140 @@
+import { count, enumerated, grouped } from '../../../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
+import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
+import type { NumberedTry, ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
+import { nameOf } from '../../../results/verdict/failure.js';
+import { confidenceOf, percent } from '../../changed/clean-runs.js';
+import {
+  type Before,
+  lacking,
+  luckOf,
+  type Measurement,
+  measurementOf,
+  neededAfter,
+} from '../../changed/measurement.js';
+
+/** How often the failure occurred before the change. */
+export function beforeOf({ assumed, before }: TriedFailure): Before {
+  return assumed ? { assumed: assumed.rate } : measurementOf(before.filter(({ kind }) => kind === undefined));
+}
+
+/** How often it occurs with the change. */
+export function afterOf(tried: TriedFailure): Measurement {
+  return measurementOf(tried.after, beforeOf(tried));
+}
+
+/** The tries of the new build. Until the old one is measured, their number is a guess. */
+export function progressOfTries({ tried = [], measures, runs }: ProofState, parts = 1): { done: number; of: number } {
+  const leftOf = (each: TriedFailure): number => {
+    if (each.isSettled) return 0;
+    if (measures) return Math.max(0, Math.ceil(runs / parts) - each.after.length);
+    const before = beforeOf(each);
+    const known = 'assumed' in before || before.failed > 1 ? before : { assumed: 0.1 };
+    return Math.max(1, Math.ceil(Math.min(...Object.values(lacking(afterOf(each), known))) / parts));
+  };
+  const done = tried.reduce((sum, { after }) => sum + after.length, 0);
+  return { done, of: tried.reduce((sum, each) => sum + leftOf(each), done) };
+}
+
+/** Joins the tries of all shards. Each of them has measured the old build with the same timings. */
+export function mergeTries(shards: readonly CampaignRecord[]): TriedFailure[] | undefined {
+  const once = (tries: NumberedTry[]) => [
+    ...new Map(tries.map((each) => [`${each.kind} ${each.number}`, each])).values(),
+  ];
+  return shards[0]?.proof?.tried?.map((first, place) => {
+    const all = shards.flatMap(({ proof }) => proof?.tried?.[place] ?? []);
+    const assumed = all.find((each) => each.assumed)?.assumed;
+    const joined = {
+      ...first,
+      ...(assumed && { assumed }),
+      before: once(all.flatMap(({ before }) => before)),
+      after: once(all.flatMap(({ after }) => after)),
+    };
+    return { ...joined, isSettled: afterOf(joined).conclusion !== 'undecided' };
+  });
+}
+
+/** One line for each failure, and what to do about those that are undecided. */
+export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvidence {
+  const { tried = [], measures = false } = proof ?? {};
+  const results = tried.map((each) => ({ each, after: afterOf(each) }));
+  const summary = results.map(({ each, after }) => `${nameOf(each.failure)}${describe(each, after)}`).join('\n');
+  if (results.some(({ after }) => after.failed > 0 || after.others.length > 0)) return { verdict: 'invalid', summary };
+  const open = results.filter(({ after }) => after.conclusion === 'undecided');
+  if (open.length === 0) return { verdict: 'valid', summary };
+  const ways = open.map(({ each }) => wayOn(each, measures, `npx assay hunt ${system}`));
+  return { verdict: 'unknown', summary, wayOut: [...new Set(ways)].join(' ') };
+}
+
+/** What the tries of the new build will cost. */
+export function describePlan(tried: TriedFailure, tryMs: number | undefined): string {
+  const { reached } = neededAfter(beforeOf(tried));
+  const time = tryMs
+    ? ` That takes at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
+    : '';
+  return `${nameOf(tried.failure)}: ${tries(reached)} must reach its decisive moment without it.${time} ${describeBefore(tried)}`;
+}
+
+function describe(tried: TriedFailure, after: Measurement): string {
+  const others = after.others.map(({ failure, tries: seen }) => `${nameOf(failure)} in ${tries(seen)}`);
+  const beside = others.length > 0 ? ` There is another violation: ${enumerated(others)}.` : '';
+  if (after.failed > 0)
+    return ` is still there: it occurred in ${grouped(after.failed)} of ${tries(after.tries)}.${beside}`;
+  if (after.conclusion === 'gone') return ` is gone, with a confidence of ${describeGone(tried, after)}${beside}`;
+  if (after.tries === 0) return ' was not tried.';
+  return ` is undecided. ${describeUndecided(tried, after)}${beside}`;
+}
+
+function describeGone(tried: TriedFailure, after: Measurement): string {
+  const before = beforeOf(tried);
+  const confidence = confidenceOf(luckOf(after, before));
+  const evidence =
+    lacking(after, before).otherCourse > 0
+      ? `${tries(after.reached)} with other timings reached its decisive moment without it.`
+      : `The change alters the course: mostly, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings had all faults without the failure, and so had ${grouped(after.wide)} at another pace.`;
+  return `${confidence}. ${evidence} ${describeBefore(tried)}`;
+}
+
+function describeUndecided(tried: TriedFailure, after: Measurement): string {
+  const before = beforeOf(tried);
+  const clean = `It did not occur in ${tries(after.tries)}`;
+  if (!('assumed' in before) && before.reached === 0 && !tried.isSettled) return `${clean}.`;
+  if (isRare(tried)) return `${clean}, but that says little. ${describeBefore(tried)}`;
+  const miss = commonestMiss(tried);
+  const needed = `${grouped(after.reached)} with other timings reached its decisive moment, and ${grouped(neededAfter(before).reached)} must`;
+  return `${clean}, but only ${needed}.${miss ? ` In others, ${miss}.` : ''} ${describeBefore(tried)}`;
+}
+
+function describeBefore({ assumed, before }: TriedFailure): string {
+  if (assumed)
+    return `It is assumed to have occurred in ${percent(assumed.rate)} of such tries, because ${assumed.why}.`;
+  const { failed, tries: all, reached } = measurementOf(before.filter(({ kind }) => kind === undefined));
+  const ofThem = reached < all ? `, of which ${grouped(reached)} reached the moment` : '';
+  return `Before the change, it occurred in ${grouped(failed)} of ${tries(all)} with other timings${ofThem}.`;
+}
+
+/** Whether the old build failed so seldom that the new one got no tries with other timings, or too few to tell. */
+function isRare(tried: TriedFailure): boolean {
+  const before = beforeOf(tried);
+  return !('assumed' in before) && (before.failed < 2 || tried.after.every(({ kind }) => kind === 'close'));
+}
+
+function wayOn(tried: TriedFailure, measures: boolean, hunt: string): string {
+  if (!tried.isSettled) return 'The proof has tries left: continue it with --resume.';
+  if (measures) return 'Without --runs, the proof makes as many tries as it needs.';
+  if (isRare(tried))
+    return `A schedule with fewer faults may fail more often: shrink its run further, and name the result. Or search the new build: ${hunt}.`;
+  return `The schedule does not fit the new build. Search that again: ${hunt}.`;
+}
+
+/** Times and nodes differ from try to try, so this compares the reasons without them. */
+function commonestMiss({ after }: TriedFailure): string | undefined {
+  const reasons = after.flatMap(({ kind, why }) => (kind === undefined && why) || []);
+  const plain = (reason: string) => reason.replace(/\d+/g, '');
+  const times = (reason: string) => reasons.filter((each) => plain(each) === plain(reason)).length;
+  return reasons.toSorted((left, right) => times(right) - times(left))[0];
+}
+
+function tries(number: number): string {
+  return count(number, 'try', 'tries');
+}

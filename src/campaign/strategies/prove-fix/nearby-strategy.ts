@@ -1,0 +1,203 @@
+import { SERVICE_CHECKS } from '../../../checkers/liveness/rest/results.js';
+import { mostlyWaits } from '../../../core/contracts/traits.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { NumberedTry, ProofState, TriedFailure, Try } from '../../../results/store/strategy-states.js';
+import { nameOf } from '../../../results/verdict/failure.js';
+import { STUCK } from '../../../results/verdict/slow-service.js';
+import { hasGuests, pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { type Build, isTooRare, measureNew, measureOld, type TryId, triesOf } from '../../changed/builds.js';
+import { measurementOf } from '../../changed/measurement.js';
+import { independent, wide } from '../../changed/nearby.js';
+import type { CampaignEnvironment } from '../../environment.js';
+import type { RunRequest } from '../../run-request.js';
+import { isInterrupted, type RunSummary } from '../../run-summary.js';
+import { MOST_AT_ONCE } from '../../shrink/side-by-side.js';
+import { oneRun, type Peek, type Strategy, type Turn } from '../../strategy.js';
+import type { TimeBudget } from '../../time-budget.js';
+import { REPEAT } from './conclude-proof.js';
+import { beforeOf, describePlan, progressOfTries } from './conclude-tries.js';
+
+export type NearbyEnvironment = CampaignEnvironment & { readonly budget: TimeBudget };
+
+/**
+ * The most tries of a failure on each build, and the share of them that is assumed to have failed if that cannot be
+ * measured. Tries are cheap only for Assay's own nodes in the simulator.
+ */
+const LIMITS = {
+  costly: { old: 40, new: 200, assumed: 0.1 },
+  cheap: { old: 1000, new: 5000, assumed: 0.01 },
+} as const;
+
+/** The failed run itself, and two that are almost the same. Most changes that fix nothing fail in one of them. */
+const CLOSE_TRIES = 3;
+
+/** Each seed of a proof has a range of timings, so that another proof tries others. */
+const TIMINGS_OF_SEED = 1_000_000;
+
+export function limitsFor(options: RunOptions, { catalogue }: Pick<CampaignEnvironment, 'catalogue'>) {
+  const isCheap = traitsOf(options.backend, catalogue).virtualTime && !hasGuests(options, catalogue);
+  return isCheap ? LIMITS.cheap : LIMITS.costly;
+}
+
+/**
+ * Measures each failure on the old build and on the new one. Only the tries of the new build are runs of the campaign.
+ * Its state is the list of the tries that were made.
+ */
+export class NearbyStrategy implements Strategy {
+  readonly rules = REPEAT;
+  private readonly waiting: Turn[] = [];
+  private wake = (): void => {};
+  /** Whether a try was not made or not finished. */
+  private isStopped = false;
+  private readonly took = { ms: 0, tries: 0 };
+
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly proof: ProofState,
+    private readonly environment: NearbyEnvironment,
+  ) {}
+
+  /** Yields a turn for each try that the measurements ask for. */
+  async *turns(peek: Peek): AsyncGenerator<Turn> {
+    let isOver = false;
+    const proving = this.proveAll(peek).finally(() => {
+      isOver = true;
+      this.wake();
+    });
+    // It is awaited below, unless the campaign ends first.
+    proving.catch(() => {});
+    while (!isOver) {
+      const turn = this.waiting.shift();
+      if (turn) yield turn;
+      else await new Promise<void>((resolve) => (this.wake = resolve));
+    }
+    await proving;
+  }
+
+  private async proveAll(peek: Peek): Promise<void> {
+    for (const tried of this.proof.tried ?? []) {
+      if (!tried.isSettled) await this.prove(tried, peek);
+      if (this.isStopped) return;
+      tried.isSettled = true;
+    }
+  }
+
+  private async prove(tried: TriedFailure, peek: Peek): Promise<void> {
+    const { proof, record, environment } = this;
+    const { index = 1, of: parts = 1 } = record.shard ?? {};
+    const { options } = tried;
+    const changed = { ...options, systemOptions: { ...options.systemOptions, ...proof.systemOptions } };
+    const build = this.newBuild(tried, changed);
+    if (proof.measures) {
+      const mostTries = Math.ceil((proof.runs - index + 1) / parts);
+      await triesOf(changed, build, { mostTries, isEnough: () => false });
+    } else if (traitsOf(options.backend, environment.catalogue).replayable && index === 1) {
+      await triesOf(changed, { ...build, width: 1 }, { kind: 'close', mostTries: CLOSE_TRIES });
+    }
+    if (this.isStopped || measurementOf(tried.after).failed > 0) return;
+    if (!tried.assumed && !tried.isInherited) await this.measureOld(tried, peek);
+    if (this.isStopped || proof.measures || isTooRare(beforeOf(tried), build.mostTries)) return;
+    const tryMs = this.took.tries > 0 ? this.took.ms / this.took.tries : undefined;
+    environment.onPlan?.(describePlan(tried, tryMs && tryMs / (build.width * parts)));
+    await measureNew(changed, build, beforeOf(tried), parts);
+  }
+
+  private async measureOld(tried: TriedFailure, peek: Peek): Promise<void> {
+    const { budget, catalogue, onPlan, onProgress, signal } = this.environment;
+    const { options, failure } = tried;
+    const limits = limitsFor(options, this.environment);
+    const build: Build = {
+      ...this.pace(options),
+      mostTries: limits.old,
+      play: (timed, id) =>
+        this.once(tried.before, id, async () => {
+          if (signal.aborted || !budget.hasTime()) return undefined;
+          const request = this.requestOf(tried, timed, id);
+          const position = { number: 0, of: 0, title: `before the change: ${request.title}` };
+          return await peek({ ...request, keeps: 'never' }, (progress) => onProgress?.(progress, position));
+        }),
+    };
+    onPlan?.(`${nameOf(failure)}: measuring how often it occurs without the change, in up to ${limits.old} tries.`);
+    if (traitsOf(options.backend, catalogue).replayable) {
+      const [same] = await triesOf(options, build, { kind: 'close', mostTries: 1 });
+      if (same && same.outcome !== 'failed') {
+        tried.assumed = { rate: limits.assumed, why: 'the failed run no longer fails with its own options' };
+        return;
+      }
+    }
+    await measureOld(options, build);
+  }
+
+  private newBuild(tried: TriedFailure, changed: RunOptions): Build {
+    const { index = 1, of: parts = 1 } = this.record.shard ?? {};
+    const pace = this.pace(changed);
+    return {
+      ...pace,
+      mostTries: limitsFor(changed, this.environment).new,
+      play: (timed, { kind, number: own }) => {
+        // Of every `parts` timings, this shard has one.
+        const number = kind === 'close' ? own : pace.from + (own - pace.from) * parts + index - 1;
+        const options = number === own ? timed : (kind === 'wide' ? wide : independent)(changed, number);
+        const id = { number, ...(kind && { kind }) };
+        return this.once(tried.after, id, () => this.inTurn(this.requestOf(tried, options, id)));
+      },
+    };
+  }
+
+  /** Both builds get the same timings, so a change that keeps the events fails where the old build did. */
+  private pace(options: RunOptions): Pick<Build, 'from' | 'width'> {
+    const { catalogue, jobs = 1, waitingJobs = jobs } = this.environment;
+    const traits = traitsOf(options.backend, catalogue);
+    const most = mostlyWaits(traits) ? Math.min(MOST_AT_ONCE, waitingJobs) : traits.virtualTime ? jobs : 1;
+    return {
+      from: 1 + (hash32('prove-fix', this.record.seed) % 1000) * TIMINGS_OF_SEED,
+      width: pluginFilesOf(options, catalogue) ? most : 1,
+    };
+  }
+
+  /** Makes the try and adds it to the list, unless an earlier part of a resumed proof has done so. */
+  private async once(
+    made: NumberedTry[],
+    id: TryId,
+    perform: () => Promise<RunSummary | undefined>,
+  ): Promise<Try | undefined> {
+    const earlier = made.find(({ kind, number }) => kind === id.kind && number === id.number);
+    if (earlier || this.isStopped) return earlier;
+    const run = await perform();
+    if (!run || isInterrupted(run)) {
+      this.isStopped = true;
+      return undefined;
+    }
+    this.took.ms += run.wallMs;
+    this.took.tries++;
+    const { other, ...tried } = run.tried ?? { outcome: 'missed', why: run.headline };
+    // The campaign may have excused it, or know it.
+    const counts = run.verdict === 'invalid' && !run.isKnown && other && { other: run.failure ?? other };
+    made.push({ ...tried, ...counts, ...id });
+    this.record.progress = progressOfTries(this.proof, this.record.shard?.of);
+    return made.at(-1);
+  }
+
+  private inTurn(request: RunRequest): Promise<RunSummary | undefined> {
+    return new Promise((done) => {
+      const propose = oneRun(() => request);
+      this.waiting.push({ propose, learn: ([run]) => done(run), leaveOut: () => done(undefined) });
+      this.wake();
+    });
+  }
+
+  private requestOf({ failure }: TriedFailure, options: RunOptions, { kind, number }: TryId): RunRequest {
+    const timing = number === 0 ? 'its own timing' : `${kind ? `${kind} ` : ''}timing ${number % TIMINGS_OF_SEED}`;
+    return {
+      title: `${nameOf(failure)} with ${timing} (${options.backend})`,
+      options,
+      keeps: 'failed',
+      observes: 'course',
+      tries: failure,
+      // A search may have drawn a load that is too hard for a correct system.
+      judgesService: SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK,
+    };
+  }
+}

@@ -1,0 +1,83 @@
+import { AssayError } from '../../../core/kernel/errors.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { TriedFailure } from '../../../results/store/strategy-states.js';
+import { nameOf } from '../../../results/verdict/failure.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
+import { planRun } from '../../../run/plan/plan-run.js';
+import { shrinkFailure } from '../../shrink/shrink-failure.js';
+import { ShrinkThreads } from '../../shrink/shrink-threads.js';
+import { limitsFor, type NearbyEnvironment } from './nearby-strategy.js';
+import { type FailureToTry, failureInRun } from './tried-failures.js';
+
+/** The most time for shrinking a run with episodes first. */
+const SHRINKING = { mostMs: 30_000, shareOfBudget: 1 / 3 } as const;
+
+interface Change {
+  /** The options that replace those of the failed run. */
+  readonly systemOptions?: RunOptions['systemOptions'] | undefined;
+  /** The share of tries that failed, if the user knows it. */
+  readonly givenRate?: number | undefined;
+}
+
+/**
+ * Decides from where a proof knows how often the failure occurred. A run with episodes is shrunk first, if the build
+ * that had it is still there.
+ *
+ * @throws AssayError if the new build cannot be started
+ */
+export async function planTries(
+  seen: FailureToTry,
+  { systemOptions: given = {}, givenRate }: Change,
+  environment: NearbyEnvironment,
+): Promise<TriedFailure> {
+  const { failure, options, before = [] } = seen;
+  const changed = { ...options, systemOptions: { ...options.systemOptions, ...given } };
+  const newHash = await hashOf(changed, environment.catalogue);
+  const isSame = (hash: string | undefined) => hash === undefined || seen.programHash?.includes(hash) !== false;
+  const hasOptions = Object.entries(given).some(([name, value]) => value !== options.systemOptions[name]);
+  const oldHash = hasOptions ? await hashOf(options, environment.catalogue).catch(orMissing) : newHash;
+  const hasOld = hasOptions && isSame(oldHash);
+  const shrunk = hasOld ? await shrunkFirst(seen, environment) : undefined;
+  const tried = { failure, options: shrunk ?? options, before: [], after: [], isSettled: false };
+  if (givenRate !== undefined) return { ...tried, assumed: { rate: givenRate, why: '--failure-rate says so' } };
+  if (before.filter(({ outcome }) => outcome === 'failed').length > 1) return { ...tried, before, isInherited: true };
+  if (hasOld) return tried;
+  const why = isSame(oldHash)
+    ? 'no option, such as --bin, tells the new build from the old one'
+    : 'the old program is no longer in its place. To have it measured, put it back and name the new one with --bin';
+  return { ...tried, assumed: { rate: limitsFor(options, environment).assumed, why } };
+}
+
+async function hashOf(options: RunOptions, catalogue: Catalogue): Promise<string | undefined> {
+  const { backend, system, systemOptions } = await planRun(options, catalogue);
+  return await backend.programHash?.({ system, systemOptions, onProgress: () => {} });
+}
+
+function orMissing(error: unknown): string {
+  if (error instanceof AssayError) return 'missing';
+  throw error;
+}
+
+/** Undefined if there is nothing to shrink. Shards do not, because each could come to another schedule. */
+async function shrunkFirst(
+  { unshrunk, failure, options }: FailureToTry,
+  { catalogue, store, signal, budget, shard, jobs = 1, onPlan, onProgress }: NearbyEnvironment,
+): Promise<RunOptions | undefined> {
+  const found = await unshrunk?.readRecord();
+  if (!found?.virtualTime || shard || store.named(found.id).length === 0) return undefined;
+  onPlan?.(`${nameOf(failure)}: shrinking its run first, so that tries are short.`);
+  const endMs = budget.spentMs() + Math.min(SHRINKING.mostMs, SHRINKING.shareOfBudget * budget.limitMs);
+  const threads = ShrinkThreads.of(options, jobs, catalogue);
+  const { story } = await shrinkFailure(found, failure, {
+    catalogue,
+    store,
+    signal,
+    threads,
+    tellsStory: true,
+    keptOptions: Object.keys(options.systemOptions),
+    leftMs: () => endMs - budget.spentMs(),
+    limits: { leftMs: budget.leftMs },
+    onProgress: (progress) => onProgress?.(progress, { number: 1, of: 0, title: `shrinking ${nameOf(failure)}` }),
+  }).finally(() => threads?.close());
+  return story && (await failureInRun(store.open(story.runId), failure)).options;
+}

@@ -1,0 +1,105 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { usFromMs } from '../../../core/kernel/units.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { RunFolder } from '../../../results/store/results.js';
+import { episodesIn, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
+import { readScheduleFile, SCHEDULE_FILE } from '../../../results/store/schedule-file.js';
+import type { TriedFailure } from '../../../results/store/strategy-states.js';
+import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
+import { storedOptions } from '../../../run/catalogue/namesakes.js';
+import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
+import { withSteps } from '../../changed/decisive-moment.js';
+import { readFailingRun } from '../../shrink/attempt.js';
+import { endingAt } from '../../shrink/simpler-schedules.js';
+
+/** A failure that is proved over nearby timings. */
+export interface FailureToTry extends Pick<TriedFailure, 'failure' | 'options'> {
+  /** The hash of the program that had it. */
+  readonly programHash?: string | undefined;
+  /** Tries that an earlier proof made while it was still there. */
+  readonly before?: TriedFailure['before'];
+  /** Its run, if that has episodes and was not shrunk. */
+  readonly unshrunk?: RunFolder;
+}
+
+/** With another timing, a violation may come this much later. */
+const MARGIN_MS = 3000;
+
+/** Whether new seeds would hardly repeat the run's failure, or only at a high cost. */
+export function needsSchedule({ options }: Pick<RunRecord, 'options'>): boolean {
+  return options.schedule !== undefined || episodesIn(options) > 0;
+}
+
+/** @throws AssayError if the file is no schedule, or names no violation */
+export async function failureInFile(file: string): Promise<FailureToTry> {
+  const beside = await new RunFolder(dirname(file)).readRecord().catch(() => ({}));
+  const options = relocated(await readScheduleFile(file), beside);
+  const { shows: failure, programHash } = options.schedule;
+  if (failure) return { failure, options, programHash };
+  throw new AssayError(
+    'bad-argument',
+    `${file} names no violation, so there is no fix to prove`,
+    'Give its schedule a "shows", or name a run in which it failed.',
+  );
+}
+
+/** @param wanted default: the failure that the run's schedule shows, or else its first */
+export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise<FailureToTry> {
+  const record = await folder.readRecord();
+  const { schedule } = record.options;
+  const shown = schedule?.shows && showsFailure(record, schedule.shows) ? schedule.shows : firstFailureOf(record);
+  const failure = wanted ?? (shown as Failure);
+  const { programHash } = record.facts;
+  const own = relocated(storedOptions({ ...record, options: optionsToRepeat(record) }), record);
+  if (!needsSchedule(record)) return { failure, options: own, programHash };
+  const options = schedule ? { ...own, schedule } : await untilViolation(folder, failure);
+  // In real time, no two runs have the same operations.
+  const steps = record.virtualTime ? await withSteps(options.schedule, folder, failure) : options.schedule;
+  return {
+    failure,
+    options: { ...options, schedule: { ...steps, shows: failure } },
+    programHash,
+    ...(!schedule && { unshrunk: folder }),
+  };
+}
+
+async function untilViolation(folder: RunFolder, failure: Failure) {
+  const { scheduled, atUs, record } = await readFailingRun(folder, failure);
+  const endUs = 1000 * Math.ceil(Math.max(0, atUs) / 1000) + usFromMs(MARGIN_MS);
+  const ended = endUs < usFromMs(scheduled.timeLimitMs) ? endingAt(scheduled, endUs) : scheduled;
+  const { operations: _, ...untimed } = ended.schedule;
+  return record.virtualTime ? ended : { ...ended, schedule: untimed };
+}
+
+/**
+ * Every failure of a hunt or an exploration, by its smallest stored run.
+ *
+ * @param results the folder that has the runs
+ * @throws AssayError `not-found` if a failure's run is no longer there
+ */
+export function failuresOfSearch({ id, failures = [] }: CampaignRecord, results: string): Promise<FailureToTry[]> {
+  return Promise.all(
+    failures.map(async (found) => {
+      const failure = failureOf(found);
+      const paths = [found.story, found.smallest].flatMap((run) => (run?.runId ? join(results, run.runId) : []));
+      const path = paths.find((each) => existsSync(each));
+      if (path) return await failureInRun(new RunFolder(path), failure);
+      const options: RunOptions | undefined = found.smallest?.options;
+      if (options && episodesIn(options) === 0) return { failure, options };
+      const wayOut = `Put its runs next to it, or name a ${SCHEDULE_FILE}.`;
+      throw new AssayError('not-found', `no run of ${id} with ${failure.rule} is in ${results}`, wayOut);
+    }),
+  );
+}
+
+/** The failures of an earlier proof. If it still found one, its tries tell how often that occurs. */
+export function failuresOfProof(tried: readonly TriedFailure[], changed: RunOptions['systemOptions']): FailureToTry[] {
+  return tried.flatMap(({ failure, options, after }) => {
+    if (!after.some(({ outcome }) => outcome === 'failed')) return [];
+    const before = after.filter(({ kind }) => kind === undefined);
+    const own = { ...options, systemOptions: { ...options.systemOptions, ...changed } };
+    return { failure, options: own, before };
+  });
+}

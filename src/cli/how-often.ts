@@ -1,0 +1,34 @@
+import { measure } from '../campaign/changed/measure.js';
+import type { Measurement } from '../campaign/changed/measurement.js';
+import { playTry } from '../campaign/changed/one-try.js';
+import { count } from '../core/kernel/count.js';
+import { type Failure, nameOf } from '../results/verdict/failure.js';
+import type { LoadedReplay } from './load-replay.js';
+import { withProgress } from './output/with-progress.js';
+import type { Session } from './session.js';
+
+/** Says how often a schedule that still fails does so with other timings. */
+export async function tellHowOften(
+  { options, catalogue }: LoadedReplay,
+  failure: Failure,
+  tries: number,
+  session: Session,
+): Promise<Measurement> {
+  const { played: _, ...measured } = await withProgress(session, (signal, view) =>
+    measure(options, {
+      mostTries: tries,
+      from: 1,
+      isEnough: () => false,
+      async play(timed, _upcoming, number) {
+        view.show(`try ${number} of ${tries}`);
+        const tried = await playTry(timed, failure, { catalogue, signal });
+        return signal.aborted ? undefined : tried;
+      },
+    }),
+  );
+  const others = measured.others.map((each) => ` ${each.tries} had ${nameOf(each.failure)}.`).join('');
+  session.print(
+    `With other timings, ${nameOf(failure)} occurred in ${measured.failed} of ${count(measured.tries, 'try', 'tries')}, and ${measured.reached} reached the decisive moment.${others}`,
+  );
+  return measured;
+}
