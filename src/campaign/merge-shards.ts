@@ -160,11 +160,12 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     const known = failures.find((each) => sameFailure(each, seen));
     if (known && known.after !== seen.after) delete known.after;
     if (known?.awaitsShrinking && seen.story && !seen.awaitsShrinking) {
-      const { smallest, story, headline, unstored, keptOptions, keptTriggers } = seen;
+      const { smallest, story, headline, gaveUp, unstored, keptOptions, keptTriggers } = seen;
       Object.assign(known, {
         smallest,
         story,
         headline,
+        gaveUp,
         unstored,
         keptOptions,
         keptTriggers,

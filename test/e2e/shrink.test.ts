@@ -5,6 +5,7 @@ import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const FIGURE_8 = readFileSync(join(PACKAGE_ROOT, 'test/scenarios/stories/figure_8.json'), 'utf8');
 
@@ -26,6 +27,16 @@ it('a failed run shrinks to a story, a report and a file that repeats it anywher
   expect(file('report.html')).toContain('How it happened');
   expect(await replayed(file('schedule.json'))).toMatchObject({ exitCode: 1 });
   expect((await quickAssay(folder, ['prove-fix', id])).stderr).toContain('follows a schedule');
+});
+
+inTurn(it)('shrinking that cannot repeat a failure says that it gave up, and leaves the schedule', async () => {
+  const folder = temporaryFolder();
+  await quickAssay(folder, 'run raft --nodes 3 --time-limit 2s --rate 100 --seed 1 --reads follower'.split(' '));
+  const { stdout, exitCode } = await quickAssay(folder, 'shrink latest --reads log --budget 1ms'.split(' '));
+  expect(stdout).toMatch(/Shrinking gave up: .*The verdict of \S+ stands/s);
+  expect(exitCode).toBe(2);
+  const [, command = ''] = /Its schedule: npx assay (.*)/.exec(stdout) ?? [];
+  expect((await quickAssay(folder, [...command.split(' '), '--reads', 'follower'])).exitCode).toBe(1);
 });
 
 it('a schedule that Windows saved is played, and says so if its violation is gone', async () => {

@@ -115,7 +115,9 @@ export class ShrinkQueue {
     const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
     try {
       const found = await store.open(runId).readRecord();
-      const ownMs = isLast || failFast ? leftMs : Math.min(leftMs, Math.max(leftMs / 2, LEAST_RUNS * found.wallMs));
+      const shareMs = isLast || failFast ? leftMs : Math.min(leftMs, Math.max(leftMs / 2, LEAST_RUNS * found.wallMs));
+      // Without a budget, each failure of a simulated server has a time of its own.
+      const ownMs = found.options.lean && found.virtualTime && !Number.isFinite(budget.limitMs) ? Infinity : shareMs;
       const shrunk = await shrinkFailure(found, failureOf(failure), {
         catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
         store,
@@ -130,7 +132,7 @@ export class ShrinkQueue {
         tellsStory: !record.hunt || this.causes().indexOf(failure) < MOST.stories,
         unstoredFile: this.folder.file(`smallest-${place}.schedule.json`),
       });
-      delete failure.awaitsShrinking;
+      for (const outdated of ['awaitsShrinking', 'gaveUp', 'unstored'] as const) delete failure[outdated];
       Object.assign(failure, shrunk);
       this.onReplaced(runId);
     } catch (error) {

@@ -4,6 +4,7 @@ import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../run/catalogue/catalogue.js';
+import type { RunLimits } from '../../run/cut-off.js';
 import type { Progress } from '../../run/record/progress.js';
 import { performRequest, withoutTraceCheckers } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
@@ -26,7 +27,8 @@ export interface Job {
 export interface AttemptJob extends Pick<Job, 'plugins' | 'untilMs' | 'port'> {
   readonly options: RunOptions;
   readonly failure: Failure;
-  readonly afterLoadUs: number | undefined;
+  readonly limits: Pick<RunLimits, 'afterLoadUs' | 'repeats'>;
+  readonly needsOnlyVerdict: boolean | undefined;
   readonly traces: RunRequest['traces'];
   /** The folder of all results, if the run is to be stored. */
   readonly results: string | undefined;
@@ -70,13 +72,14 @@ function endOf({ port, untilMs }: Job | AttemptJob): { signal: AbortSignal; left
 }
 
 async function tryCandidate(job: AttemptJob): Promise<Attempted> {
-  const { options, failure, plugins, afterLoadUs, traces, results, port } = job;
+  const { options, failure, plugins, limits, needsOnlyVerdict, traces, results, port } = job;
   const { signal, leftMs } = endOf(job);
   const catalogue = await catalogueOf(plugins);
   let stored: RunRecord | undefined;
   const failing = await attempt(options, failure, {
     signal,
-    limits: { leftMs, afterLoadUs },
+    limits: { ...limits, leftMs },
+    needsOnlyVerdict,
     catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
     ...(results !== undefined && { store: new ResultsStore(results) }),
     onProgress: (progress) => port?.postMessage(progress satisfies News),

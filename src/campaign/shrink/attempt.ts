@@ -59,7 +59,7 @@ export async function attempt<Options extends RunOptions>(
   environment: AttemptEnvironment,
 ): Promise<FailingRun<Options> | undefined> {
   const recorder = new ScheduleRecorder();
-  const needsOnlyVerdict = environment.store === undefined && failure.rule !== STUCK;
+  const needsOnlyVerdict = (environment.needsOnlyVerdict ?? environment.store === undefined) && failure.rule !== STUCK;
   const signs = environment.store && new SignsObserver();
   const draws: Draw[] = [];
   const onDraw = (draw: Draw) => void draws.push(draw);
@@ -112,6 +112,9 @@ function failingRun<Options extends RunOptions>(
     isFirst: sameFailure(failure, firstFailureOf(record)),
     scheduled: recorder.scheduled(withDefaultsOf(options, record.options), failure, record.facts.programHash),
     operations: recorder.operationsUntil(atUs),
-    involved: recorder.involvedBy(finding?.anomaly.operations ?? [], options.schedule?.operations),
+    involved: {
+      ...recorder.involvedBy(finding?.anomaly.operations ?? [], options.schedule?.operations),
+      episodesUs: record.episodeStartsUs?.map((timeUs) => timeUs - recorder.startUs),
+    },
   };
 }

@@ -1,3 +1,4 @@
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
@@ -12,28 +13,15 @@ type Failing = Candidate<ScheduledRun>;
 /** How long the load goes on after the violation, because it may come a little later in the smaller run. */
 const MARGIN_US = usFromMs(300);
 
-const FEW_FAULTS = 2;
-
 /** A system may refuse a run that ends within a few of its election timeouts. */
-const SHORTEST_US = usFromMs(5000);
+export const SHORTEST_US = usFromMs(5000);
 
-/**
- * The run up to its violation, with only its last episodes and only the operations on the violation's keys: the
- * smallest first. Here an episode is any group of faults that overlap.
- */
-export function aroundViolation(failing: Failing): ScheduledRun[] {
-  const ended = untilViolation(failing);
-  // With so few faults, the violation mostly needs them all.
-  if (ended.schedule.faults.length <= FEW_FAULTS) return [ended];
-  const starts = episodeStarts(ended.schedule.faults);
-  const firstUs = Math.min(...(failing.involved?.invokedUs ?? []));
-  const needed = Math.max(1, starts.filter((startUs) => startUs > firstUs).length + 1);
-  const counts = [...new Set([1, 2, Math.min(needed, 4), 6])].filter((kept) => kept < starts.length);
-  const later = counts.map((kept) => fromTime(ended, starts.at(-kept) as Micros, failing));
-  const onKeys = (run: ScheduledRun) => onInvolvedKeys(run, failing) ?? run;
-  const all = later.length > 0 ? [onKeys(later[0] as ScheduledRun), ...later] : [onKeys(ended)];
-  return [...new Set([...all, ended])];
-}
+/** Ends the load with the violation, if that saves a good part of it. */
+export const endAtViolation: Simplification<ScheduledRun> = {
+  name: 'an earlier end',
+  candidates: (failing) =>
+    [untilViolation(failing)].filter(({ timeLimitMs }) => timeLimitMs < 0.8 * failing.options.timeLimitMs),
+};
 
 /** Leaves out all episodes but the last ones, and then each single one. */
 export const fewerEpisodes: Simplification<ScheduledRun> = {
@@ -60,17 +48,33 @@ export const involvedClients: Simplification<ScheduledRun> = {
   },
 };
 
-/** Ends the load after the violation. If only the final reads show it, ends it with the episode after its last operation. */
-function untilViolation({ options, atUs, involved }: Failing): ScheduledRun {
+/**
+ * Ends the load after the violation. If only the final reads show it, ends it with the episode after its last operation.
+ * A lack of progress after the load needs no more load than its faults.
+ */
+export function untilViolation({ options, atUs, involved, failure }: Failing): ScheduledRun {
+  const { faults } = options.schedule;
   const loadUs = usFromMs(options.timeLimitMs);
+  if (atUs < loadUs) return endedAt(options, Math.max(0, atUs) + MARGIN_US);
+  if (failure && LIVENESS_CHECKS.includes(failure.checker))
+    return endedAt(options, Math.max(0, ...faults.map(({ untilUs }) => untilUs ?? loadUs)) + MARGIN_US);
   const lastUs = Math.max(...(involved?.invokedUs ?? []).filter((invokedUs) => invokedUs < loadUs));
-  const [, afterNextUs = loadUs] = episodeStarts(options.schedule.faults).filter((startUs) => startUs > lastUs);
-  const endUs = atUs < loadUs ? Math.max(0, atUs) + MARGIN_US : Number.isFinite(lastUs) ? afterNextUs : loadUs;
-  return endUs < loadUs ? longEnough(endingAt(options, 1000 * Math.ceil(endUs / 1000)), options) : options;
+  const starts = involved?.episodesUs ?? episodeStarts(faults);
+  const [, afterNextUs = loadUs] = starts.filter((startUs) => startUs > lastUs);
+  return endedAt(options, Number.isFinite(lastUs) ? afterNextUs : loadUs);
+}
+
+export function endedAt(run: ScheduledRun, endUs: Micros): ScheduledRun {
+  return endUs < usFromMs(run.timeLimitMs) ? longEnough(endingAt(run, 1000 * Math.ceil(endUs / 1000)), run) : run;
+}
+
+/** The schedule with the leader that each fault met, so that it aims at the same roles under other timeouts. */
+export function withLeaders(failing: Failing): ScheduledRun {
+  return without(failing.options, 0, 0, failing);
 }
 
 /** When each episode begins: at the start of the load, or at the end of the faults before it. */
-function episodeStarts(faults: readonly ScheduledFault[]): Micros[] {
+export function episodeStarts(faults: readonly ScheduledFault[]): Micros[] {
   const starts: Micros[] = [];
   let calmUs = 0;
   for (const { fromUs, untilUs } of faults.toSorted((left, right) => left.fromUs - right.fromUs)) {
@@ -88,14 +92,21 @@ function fromTime(run: ScheduledRun, startUs: Micros, failing: Failing): Schedul
  * Cuts out the faults and the time of some episodes. Another node may then lead, so later faults name their leader.
  * With traitors they do not, because a swap of nodes would make further ones traitors.
  */
-function without(run: ScheduledRun, fromUs: Micros, toUs: Micros, { involved }: Failing): ScheduledRun {
+export function without(
+  run: ScheduledRun,
+  fromUs: Micros,
+  toUs: Micros,
+  { involved }: Pick<Failing, 'involved'>,
+): ScheduledRun {
   const leaders = run.schedule.faults.some(({ fault }) => fault.kind === 'byzantine') ? [] : involved?.leaders;
   const faults = run.schedule.faults.flatMap((each): ScheduledFault[] => {
     if (each.fromUs < fromUs) return [each];
     const leader = each.leader ?? leaders?.findLast((led) => led.fromUs <= each.fromUs)?.node;
     return each.fromUs < toUs ? [] : [{ ...each, ...(leader !== undefined && { leader }) }];
   });
-  return longEnough(withoutTime(withSchedule(run, { faults }), fromUs, toUs), run);
+  const firstLeader = run.schedule.faults.every((each) => each.fromUs >= fromUs) ? faults[0]?.leader : undefined;
+  const roles = firstLeader !== undefined && { firstLeader };
+  return longEnough(withoutTime(withSchedule(run, { faults, ...roles }), fromUs, toUs), run);
 }
 
 function longEnough(shorter: ScheduledRun, { timeLimitMs }: ScheduledRun): ScheduledRun {

@@ -23,6 +23,10 @@ export interface Involved {
   readonly keys: readonly string[];
   /** The drawn operations on other keys, by their numbers in the schedule. */
   readonly onOtherKeys: readonly number[];
+  /** When the last operation succeeded, or 0. */
+  readonly servedUntilUs: Micros;
+  /** When each episode began. Absent if the run played none, or did not record that. */
+  readonly episodesUs?: readonly Micros[] | undefined;
   /** Each node that began to lead, oldest first. */
   readonly leaders: readonly { readonly fromUs: Micros; readonly node: NodeId }[];
 }
@@ -36,6 +40,7 @@ export class ScheduleRecorder {
   /** Start of the load, from which the times of a schedule count. */
   startUs: Micros = 0;
   private lastUs: Micros = 0;
+  private servedUs: Micros = 0;
   private healUs: Micros | undefined;
   private hasHealed = false;
   private readonly timeline = new Timeline();
@@ -54,6 +59,7 @@ export class ScheduleRecorder {
     this.lastUs = Math.max(this.lastUs, event.timeUs);
     if (event.kind === 'invoke') this.dueUs.push(Math.max(0, (event.dueUs ?? event.timeUs) - this.startUs));
     if (event.kind === 'invoke') this.invocations.push(event);
+    if (event.kind === 'ok') this.servedUs = event.timeUs;
     if (event.kind === 'status') this.leaders.observe(event);
     this.timeline.observe(event);
   };
@@ -83,6 +89,7 @@ export class ScheduleRecorder {
       invokedUs: own.map(({ timeUs }) => timeUs - startUs),
       clients: new Set(own.map(({ process }) => process)).size,
       keys,
+      servedUntilUs: Math.max(0, this.servedUs - startUs),
       onOtherKeys: invocations.flatMap((each, place) =>
         isOnOtherKey(each, keys) ? (entries[place]?.number ?? []) : [],
       ),

@@ -14,8 +14,9 @@ import { findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { ownStepsOf } from '../../run/judge/own-steps.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
-import { keepUnstored, shrinkOptions, shrinkSchedule, stored, whyNotShrinkable } from './shrink-run.js';
-import type { ShrinkEnvironment } from './shrinker.js';
+import { keepUnstored, shrinkOptions, shrinkSchedule, stored, whyGivenUp, whyNotShrinkable } from './shrink-run.js';
+import { ShrinkTime } from './shrink-time.js';
+import type { ShrinkEnvironment, Unfinished } from './shrinker.js';
 import { hasLess } from './size.js';
 
 export interface ShrinkSettings
@@ -28,7 +29,7 @@ export interface ShrinkSettings
   readonly tellsStory: boolean;
   /** The time for the tries and for storing the best. Only `limits` cut the storing off. Default: no limit. */
   readonly leftMs?: () => number;
-  /** The file for the smallest schedule, if no time is left to store its run. */
+  /** The file for the smallest schedule, if no stored run has it. */
   readonly unstoredFile?: string;
 }
 
@@ -38,7 +39,7 @@ export interface ShrinkSettings
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
   Pick<
     FoundFailure,
-    'story' | 'cameBack' | 'divergence' | 'unstored' | 'awaitsShrinking' | 'keptOptions' | 'keptTriggers'
+    'story' | 'cameBack' | 'divergence' | 'gaveUp' | 'unstored' | 'awaitsShrinking' | 'keptOptions' | 'keptTriggers'
   > & {
     headline?: string;
   };
@@ -66,23 +67,21 @@ export async function shrinkFailure(
   const { store, signal, unstoredFile, limits, leftMs = () => Number.POSITIVE_INFINITY } = settings;
   const untilMs = performance.now() + STORY_MS;
   const { virtualTime, replayable } = traitsOf(found.options.backend, settings.catalogue);
-  // Leave the time for one more run, which stores the best.
-  let lastRunMs = Math.min(found.wallMs, Math.max(0, leftMs() / 2));
-  const triesLeftMs = () => leftMs() - lastRunMs;
+  const given = await readFailingRun(store.open(found.id), failure);
+  const time = new ShrinkTime(given, leftMs);
+  const { triesLeftMs } = time;
   const hasTime = () => triesLeftMs() > 0 && (virtualTime || performance.now() < untilMs);
   const trials: RunRecord[] = [];
   const repeated = { failed: 0, runs: 0 };
   const resisted = new Set<string>();
-  const unfinished: { isUnfinished?: true } = {};
+  const unfinished: { why?: Unfinished } = {};
   const environment: ShrinkEnvironment = {
     ...settings,
     mostRuns: STORY_RUNS,
     hasTime,
     // A try in real time that is cut off would count as one in which the failure did not come back.
     ...(virtualTime && { limits: { ...limits, leftMs: triesLeftMs } }),
-    onStep({ wallMs }) {
-      lastRunMs = wallMs;
-    },
+    onStep: time.onStep,
     onResisted(simpler, from) {
       for (const name of Object.keys(from.systemOptions)) if (!(name in simpler.systemOptions)) resisted.add(name);
     },
@@ -92,26 +91,28 @@ export async function shrinkFailure(
       repeated.runs += runs;
     },
   };
-  const given = await readFailingRun(store.open(found.id), failure);
   const storing = { ...environment, limits };
-  // Comparing takes two whole runs. So a run that was never repeated is compared only if its failure does not come back.
+  // Comparing takes two runs. So a run that was never repeated is compared only if its failure does not come back.
   const wasRepeated = found.reproduced !== undefined;
-  let divergence = wasRepeated && hasTime() ? await whyNotShrinkable(given, environment) : undefined;
+  let divergence = wasRepeated && hasTime() ? await whyNotShrinkable(given, environment, true) : undefined;
   const simpler = divergence ? undefined : await shrinkOptions(given, environment);
-  const smallest = (await stored(simpler, storing)) ?? given;
+  const smallest = (await stored(simpler, storing, time)) ?? given;
   // Skip the story if the checker named no anomaly, which can happen with a user's checker. A story must end with an
   // anomaly.
   const tellsStory = settings.tellsStory && findingOf(smallest.record.checks, failure) !== undefined;
-  const onUnfinished = () => {
-    unfinished.isUnfinished = true;
+  const onUnfinished = (why: Unfinished) => {
+    unfinished.why = why;
   };
   const scheduled =
     tellsStory && !divergence ? await shrinkSchedule(smallest, { ...environment, onUnfinished }, true) : undefined;
-  const told = (await stored(scheduled, storing)) ?? smallest;
-  if (!wasRepeated && tellsStory && told === given && hasTime())
-    divergence = await whyNotShrinkable(given, environment);
+  const told = (await stored(scheduled, storing, time)) ?? smallest;
+  if (!divergence && tellsStory && told === given && hasTime()) divergence = await whyNotShrinkable(given, environment);
   const isCutShort = signal.aborted || !hasTime();
-  const unstored = scheduled ? told === smallest && scheduled : smallest === given && simpler;
+  const smaller = isCutShort && (scheduled ? told === smallest && scheduled : smallest === given && simpler);
+  const lacksSchedule = !told.options.schedule && (tellsStory || given.scheduled.lean);
+  const unstored = smaller || (lacksSchedule && { ...told, options: told.scheduled });
+  const hasTried = tellsStory && !divergence && !signal.aborted;
+  const gaveUp = hasTried && whyGivenUp(scheduled, isCutShort ? 'budget' : unfinished.why);
   for (const trial of trials) {
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
     if (isNeedless && trial.id !== smallest.record.id && trial.id !== told.record.id) deleteResult(store, trial.id);
@@ -119,6 +120,7 @@ export async function shrinkFailure(
   const events = tellsStory ? await storyOf(told, settings) : undefined;
   const { options, id: runId, replay } = smallest.record;
   const keptOptions = [...resisted].filter((name) => name in told.options.systemOptions);
+  const further = unfinished.why && { isUnfinished: true };
   const whole = told !== smallest && !hasLess(told, smallest) && { isWhole: true };
   return {
     smallest: { options, runId, replay, ...(!smallest.isFirst && { isLater: true }) },
@@ -128,8 +130,9 @@ export async function shrinkFailure(
     ...(divergence && { divergence }),
     keptTriggers: findingOf(told.record.checks, told.failure)?.anomaly.circumstances?.triggers ?? [],
     ...(keptOptions.length > 0 && { keptOptions }),
-    ...(unstored && isCutShort && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
-    ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...unfinished, ...whole } }),
+    ...(gaveUp && { gaveUp }),
+    ...(unstored && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
+    ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...further, ...whole } }),
   };
 }
 

@@ -1,11 +1,10 @@
 import { writeFileSync } from 'node:fs';
-import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
-import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { count } from '../../core/kernel/count.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import { sameFailure } from '../../results/verdict/failure.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
@@ -14,20 +13,22 @@ import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isConfirmed } from '../repeats.js';
 import { attempt, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
-import { aroundViolation, fewerEpisodes, involvedClients, involvedKeys } from './involved.js';
-import { type ShrinkEnvironment, type Simplification, type Stage, shrink } from './shrinker.js';
+import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';
+import type { ShrinkTime } from './shrink-time.js';
+import { type ShrinkEnvironment, type Simplification, type Stage, shrink, type Unfinished } from './shrinker.js';
 import { fewerCommands, noIdleEnd } from './simpler-commands.js';
 import * as options from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
 import { SIMPLER_VALUES } from './simpler-values.js';
+import { isShort } from './size.js';
 
 export const SHRINK_BUDGET_MS = { simulated: 30_000, real: 30 * 60_000, waiting: 10 * 60_000 } as const;
 
 /** The minimum number of attempts on a simulated schedule. It is enough to halve a list of faults several times. */
 export const LEAST_SIMULATED_RUNS = 40;
 
-/** The time in which a try of guests may still show a failure of safety after its load. */
-const AFTER_LOAD_US = usFromMs(10_000);
+/** So many events of two runs are compared to tell whether they are the same. Runs that differ do so early. */
+const COMPARED_EVENTS = 400;
 
 /** The fault-free time to keep at the start of a run, so that real nodes can elect their first leader. */
 const LEAD_IN_MS = 5000;
@@ -59,39 +60,12 @@ const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
   leastNodes: 3,
 };
 
-/** For guests, whose runs are costly: what the run knows of its violation comes before any search. */
-const GUEST_SCHEDULE: Stage<ScheduledRun> = {
-  ...SIMULATED_SCHEDULE,
-  ways: [
-    ...[fewerEpisodes, involvedKeys, schedules.fewerNemeses, schedules.fewerFaults, schedules.earlierEnd(1)],
-    ...[fewerLosses, schedules.lessTime, schedules.fewerNodes, involvedClients, schedules.fewerOperations],
-    ...[options.fewerOptions<ScheduledRun>('systemOptions'), schedules.milderFaults],
-  ],
-  tries: { given: 8, simpler: 1 },
-};
-
-/** A hunt of a server wants a story soon: each try costs a start, and the story shows only faults and the violation. */
-const FIRST_STORY: Stage<ScheduledRun> = {
-  ...GUEST_SCHEDULE,
-  mostRuns: 10,
-  isSmallEnough: ({ schedule }) => schedule.faults.length <= 3,
-};
-
 /** For test commands, in any backend. */
 const COMMAND_SCHEDULE: Stage<ScheduledRun> = {
-  ...GUEST_SCHEDULE,
+  ...SIMULATED_SCHEDULE,
   ways: [schedules.fewerNemeses, schedules.fewerFaults, fewerCommands, noIdleEnd, fewerLosses, schedules.milderFaults],
   tries: { given: 3, simpler: 1 },
   idlePasses: 2,
-};
-
-/** Follows a stage of guests that ended early, so that their story still names the files that matter. */
-const NEEDED_LOSSES: Stage<ScheduledRun> = {
-  ways: [fewerLosses],
-  tries: { given: 1, simpler: 1 },
-  idlePasses: 1,
-  budgetMs: Number.POSITIVE_INFINITY,
-  mostRuns: 12,
 };
 
 /** Comes last, when few operations are left: each value takes dozens of runs. Simpler values may need fewer operations. */
@@ -139,15 +113,21 @@ const WAITING_OPTIONS: Stage<RunOptions> = {
 /**
  * Checks that guests are deterministic, because shrinking relies on that. If they are not, returns how two runs with
  * the same seed differ.
+ *
+ * @param isBrief whether only the beginnings of the runs are compared
  */
-export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnvironment): Promise<string | undefined> {
+export async function whyNotShrinkable(
+  found: FailingRun,
+  environment: ShrinkEnvironment,
+  isBrief = false,
+): Promise<string | undefined> {
   const { catalogue, signal, onProgress = () => {} } = environment;
   if (!hasGuests(found.options, catalogue) || isConfirmed(found.record)) return undefined;
   const divergence = await divergenceOf(found.options, {
     catalogue,
     signal,
     onProgress,
-    limits: { ...environment.limits, repeats: found.record.cutOff },
+    limits: { ...environment.limits, repeats: found.record.cutOff, ...(isBrief && { mostEvents: COMPARED_EVENTS }) },
     needsOnlyVerdict: found.failure.rule !== STUCK,
   });
   return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
@@ -186,13 +166,15 @@ export async function shrinkOptions(
  * Returns undefined if even the unshrunk schedule does not reproduce the failure. For child processes, it first falls
  * back to simplifying the run's nemeses.
  *
- * @param isHasty whether a run of a server is shrunk only as far as a first story needs
+ * @param isHasty whether a run of test commands is shrunk only as far as a first story needs
  */
 export async function shrinkSchedule(
   found: FailingRun,
-  environment: ShrinkEnvironment,
+  given: ShrinkEnvironment,
   isHasty = false,
 ): Promise<FailingRun | undefined> {
+  const told = sameFailure(found.failure, found.options.schedule?.shows) && found.record.virtualTime;
+  const environment = { ...given, mostSteps: told ? found.record.story?.length : undefined };
   const { failure, scheduled } = found;
   if (scheduled.schedule.commands) {
     const budget = !isReplayable(found, environment) && { budgetMs: SHRINK_BUDGET_MS.real, leastRuns: 1 };
@@ -202,25 +184,23 @@ export async function shrinkSchedule(
   const backend = await simulatorFor(scheduled, environment.catalogue);
   if (backend !== undefined) {
     const exact = { ...scheduled, backend };
-    const whole = [exact, withAllOperations(exact)] as const;
     const areGuests = hasGuests(exact, environment.catalogue);
-    const isFirstStory = areGuests && isHasty && exact.lean;
     const limited = areGuests
       ? { ...environment, limits: { ...environment.limits, afterLoadUs: afterLoadUsFor(found) } }
       : environment;
     const simulated = areGuests
       ? await shrinkGuests(
-          [...new Set([...aroundViolation({ ...found, options: exact }), ...whole])],
-          failure,
-          isFirstStory ? FIRST_STORY : GUEST_SCHEDULE,
+          { ...found, options: { ...found.options, backend }, scheduled: exact },
+          SIMULATED_SCHEDULE,
           limited,
         )
-      : await shrink(whole, failure, SIMULATED_SCHEDULE, limited);
+      : await shrink([exact, schedules.withAllOperations(exact)], failure, SIMULATED_SCHEDULE, limited);
+    const isFirstStory = areGuests && exact.lean && !isShort(found);
     if (!isFirstStory && simulated?.simplifiable?.some(({ choices }) => choices > 0))
       return await shrink([simulated.options], failure, VALUES, limited, simulated);
     if (simulated || backend === scheduled.backend) return simulated;
   }
-  const real = [withAllOperations(scheduled)] as const;
+  const real = [schedules.withAllOperations(scheduled)] as const;
   if (!mostlyWaits(traitsOf(scheduled.backend, environment.catalogue)))
     return await shrink(real, failure, REAL_SCHEDULE, environment);
   const untilMs = performance.now() + (environment.budgetMs ?? WAITING_SCHEDULE.budgetMs);
@@ -230,32 +210,9 @@ export async function shrinkSchedule(
   return await shrink([found.options], failure, WAITING_OPTIONS, { ...environment, budgetMs });
 }
 
-function hasShortStory({ schedule: { faults, commands = [] } }: ScheduledRun): boolean {
+function hasShortStory({ options }: FailingRun<ScheduledRun>): boolean {
+  const { faults, commands = [] } = options.schedule;
   return faults.length <= 2 && commands.length <= 4;
-}
-
-async function shrinkGuests(
-  given: readonly ScheduledRun[],
-  failure: Failure,
-  stage: Stage<ScheduledRun>,
-  environment: ShrinkEnvironment,
-): Promise<FailingRun<ScheduledRun> | undefined> {
-  let isUnfinished = false;
-  const onUnfinished = () => {
-    isUnfinished = true;
-    environment.onUnfinished?.();
-  };
-  const best = await shrink(given, failure, stage, { ...environment, onUnfinished });
-  return best && isUnfinished ? await shrink([best.options], failure, NEEDED_LOSSES, environment, best) : best;
-}
-
-/**
- * How long a try goes on after its load. A cluster that a try leaves stuck would otherwise cost minutes of virtual time.
- * Undefined unless the failure is one of safety that the load or the final reads show.
- */
-function afterLoadUsFor({ failure, atUs, scheduled, record }: FailingRun): Micros | undefined {
-  if (LIVENESS_CHECKS.includes(failure.checker) || atUs > record.durationUs) return undefined;
-  return AFTER_LOAD_US + 2 * Math.max(0, atUs - usFromMs(scheduled.timeLimitMs));
 }
 
 /**
@@ -265,15 +222,38 @@ function afterLoadUsFor({ failure, atUs, scheduled, record }: FailingRun): Micro
  */
 export async function stored(
   run: FailingRun | undefined,
-  environment: ShrinkEnvironment,
+  given: ShrinkEnvironment,
+  time: ShrinkTime,
 ): Promise<FailingRun | undefined> {
-  if (run === undefined || !isReplayable(run, environment)) return run;
-  const { options, failure } = run;
-  const { catalogue, signal, threads } = environment;
+  if (run === undefined || !isReplayable(run, given)) return run;
+  const { options, failure, record } = run;
+  const { catalogue, signal, threads } = given;
   if (!hasGuests(options, catalogue))
-    return await attempt(options, failure, { ...environment, signal: new AbortController().signal });
+    return await attempt(options, failure, { ...given, signal: new AbortController().signal });
   if (signal.aborted) return undefined;
+  const environment = {
+    ...given,
+    // A server's run ends where its try did, so that it takes no longer.
+    ...(options.lean && record.cutOff?.reason === 'events' && { limits: { ...given.limits, repeats: record.cutOff } }),
+    needsOnlyVerdict: !time.allowsLastPhase(record),
+  };
   return await (threads ? threads.attempt(options, [], failure, environment) : attempt(options, failure, environment));
+}
+
+/**
+ * A sentence that says why the failure is left with a long run. Undefined if it is not.
+ *
+ * @param best the smallest run that showed it again
+ */
+export function whyGivenUp(best: FailingRun | undefined, why: Unfinished | undefined): string | undefined {
+  if (!best) {
+    const reason = why === 'budget' ? 'its time ended before any schedule had shown' : 'no schedule showed';
+    return `Shrinking gave up: ${reason} the failure again.`;
+  }
+  const { options, record } = best;
+  if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
+  const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;
+  return `Shrinking gave up at ${left}: ${why === 'budget' ? 'its budget ended' : 'the smaller runs did not fail'}.`;
 }
 
 /** Returns the command that repeats a run without a folder. If the run has a schedule, writes that to the file. */
@@ -300,8 +280,4 @@ async function simulatorFor(run: RunOptions, catalogue: Catalogue): Promise<stri
     if (whyNotRunnable(await find('backend', name, catalogue.backends).abilities(system)) === undefined) return name;
   }
   return undefined;
-}
-
-function withAllOperations({ schedule: { operations: _, ...schedule }, ...others }: ScheduledRun): ScheduledRun {
-  return { ...others, schedule };
 }

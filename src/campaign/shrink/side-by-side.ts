@@ -26,41 +26,28 @@ export function widthOf(backend: string, { catalogue, headroom }: SideBySideEnvi
   return headroom && mostlyWaits(traitsOf(backend, catalogue)) ? Math.min(MOST_AT_ONCE, headroom.most) : 1;
 }
 
-/** The outcome of several runs. */
-export interface Attempts<Options extends RunOptions> {
-  /** The runs that showed the failure. */
-  readonly failing: FailingRun<Options>[];
-  /** How many runs were performed. */
-  readonly runs: number;
-}
-
 /**
- * Starts each run as soon as the machine has room for it. Skips the remaining runs when time is up.
+ * Performs the run as soon as the machine has room for it. Undefined if time is up by then, or if the user has interrupted
+ * a run in real time. The result has the run if that showed the failure.
  *
- * @param upcoming the runs that the caller will try next if none of these fails
+ * @param upcoming the runs that the caller will try next if this one does not fail
  */
-export async function attemptAll<Options extends RunOptions>(
-  all: readonly Options[],
+export async function attemptWhenFree<Options extends RunOptions>(
+  options: Options,
   failure: Failure,
   environment: SideBySideEnvironment,
   upcoming: readonly Options[] = [],
-): Promise<Attempts<Options>> {
+): Promise<{ readonly run: FailingRun<Options> | undefined } | undefined> {
   const { catalogue, signal, limits, headroom, threads, hasTime, onProgress = () => {} } = environment;
-  const failing: FailingRun<Options>[] = [];
-  let runs = 0;
-  const perform = async (options: Options): Promise<void> => {
-    const { replayable } = traitsOf(options.backend, catalogue);
-    if (signal.aborted || hasTime?.() === false) return;
+  const traits = traitsOf(options.backend, catalogue);
+  const { replayable } = traits;
+  const perform = async () => {
+    if (signal.aborted || hasTime?.() === false) return undefined;
     const own = replayable ? { catalogue, signal, limits, onProgress } : environment;
     const run = await (replayable && threads
       ? threads.attempt(options, upcoming, failure, own)
       : attempt(options, failure, own));
-    if (run) failing.push(run);
-    if (run || replayable || !signal.aborted) runs++;
+    return run || replayable || !signal.aborted ? { run } : undefined;
   };
-  if (headroom && all.every(({ backend }) => mostlyWaits(traitsOf(backend, catalogue)))) {
-    const ended = await Promise.allSettled(all.map((options) => headroom.perform(() => perform(options))));
-    for (const each of ended) if (each.status === 'rejected') throw each.reason;
-  } else for (const options of all) await perform(options);
-  return { failing, runs };
+  return await (headroom && mostlyWaits(traits) ? headroom.perform(perform) : perform());
 }

@@ -150,6 +150,10 @@ export function withSchedule(options: ScheduledRun, change: Partial<Schedule>): 
   return { ...options, schedule: { ...options.schedule, ...change } };
 }
 
+export function withAllOperations({ schedule: { operations: _, ...schedule }, ...others }: ScheduledRun): ScheduledRun {
+  return { ...others, schedule };
+}
+
 /**
  * Returns the list with each half removed in turn, then each quarter, and so on (Zeller's delta debugging). Later parts
  * are removed first.
@@ -223,5 +227,10 @@ function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun
     if (operation?.node === undefined) return [each];
     return renamed(operation.node).map((node) => ({ ...each, operation: { ...operation, node } }));
   });
-  return withSchedule({ ...options, nodes: kept.length }, { faults, ...(operations && { operations }) });
+  const { firstLeader: first, ...schedule } = options.schedule;
+  const [firstLeader] = first === undefined ? [] : renamed(first);
+  return withSchedule(
+    { ...options, schedule, nodes: kept.length },
+    { faults, ...(operations && { operations }), ...(firstLeader !== undefined && { firstLeader }) },
+  );
 }

@@ -1,5 +1,6 @@
 import { msFromUs } from '../../core/kernel/units.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import { FEW_STEPS } from '../../results/story/fewer-steps.js';
 import type { FailingRun } from './attempt.js';
 import { strengthOf } from './milder-faults.js';
 
@@ -8,6 +9,8 @@ import { strengthOf } from './milder-faults.js';
  * schedule cannot say which failure it is about, so that failure must come first.
  */
 const NOT_FIRST = 1e6;
+
+const FEW_FAULTS = 4;
 
 /**
  * Scores how complex a failing run is for a reader; lower is simpler. Each simplification lowers one term of the sum.
@@ -27,6 +30,11 @@ export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRu
   const faults = schedule.faults.reduce((sum, { fault }) => sum + 2 + strengthOf(fault), 0);
   const told = (record.story?.length ?? 0) + (operations + (schedule.operations?.length ?? 0)) / 20;
   return cluster + faults + (schedule.commands?.length ?? 0) / 2 + (isReplayable ? told : 0);
+}
+
+/** Whether the run has a story that a reader takes in at once. */
+export function isShort({ options: { schedule }, record: { story } }: FailingRun): boolean {
+  return schedule !== undefined && schedule.faults.length <= FEW_FAULTS && (story?.length ?? Infinity) <= FEW_STEPS;
 }
 
 /** How many files and names the power failures of a scheduled run lost. */

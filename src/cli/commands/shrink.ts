@@ -1,19 +1,22 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { defaultJobs } from '../../campaign/pool/default-jobs.js';
-import { readFailingRun } from '../../campaign/shrink/attempt.js';
+import { type FailingRun, readFailingRun } from '../../campaign/shrink/attempt.js';
 import {
   keepUnstored,
   LEAST_SIMULATED_RUNS,
   SHRINK_BUDGET_MS,
   shrinkSchedule,
   stored,
+  whyGivenUp,
   whyNotShrinkable,
 } from '../../campaign/shrink/shrink-run.js';
 import { ShrinkThreads } from '../../campaign/shrink/shrink-threads.js';
-import type { ShrinkEnvironment } from '../../campaign/shrink/shrinker.js';
-import { attemptAll, MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
+import { SERVER_TIME, ShrinkTime } from '../../campaign/shrink/shrink-time.js';
+import type { ShrinkEnvironment, Unfinished } from '../../campaign/shrink/shrinker.js';
+import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { hasLess } from '../../campaign/shrink/size.js';
+import { Tries } from '../../campaign/shrink/tries.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
 import { explainShrunk } from '../../campaign/unusual/explain.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
@@ -33,6 +36,7 @@ import {
   sameName,
 } from '../../results/verdict/failure.js';
 import { describeComeback, findingsOf } from '../../results/verdict/findings.js';
+import { isOnlySlow } from '../../results/verdict/slow-service.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueForRun } from '../../run/catalogue/namesakes.js';
 import { Headroom, mostWaitingRuns } from '../../run/machine/headroom.js';
@@ -54,22 +58,20 @@ interface ShrinkFlags {
   readonly results: string;
 }
 
+/** However small the budget is, repeating and storing the failure may take this long. */
+const LEAST_MS = 10_000;
+
 /** `assay shrink <run>`: reduces a failed run to a small schedule, and tells its story. */
 export function addShrink(program: Command, session: Session): void {
   const { simulated, real, waiting } = SHRINK_BUDGET_MS;
-  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
+  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${SERVER_TIME.leastMs / 1000}s or more for a hunt's run of a server, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
     .command('shrink <run>')
     .option(
       '--rule <name>',
       'the violation to keep, such as stale-read or "panic at apply" (default: the first of the run)',
     )
-    .addOption(
-      durationFlag(
-        'budget',
-        `time limit for the command, which applies once the failure has been reproduced (default: ${budgets})`,
-      ),
-    )
+    .addOption(durationFlag('budget', `time limit for the command (default: ${budgets})`))
     .addOption(
       integerFlag('jobs', 'simulated runs of your program at a time (default: one for each core)', {
         min: 1,
@@ -99,16 +101,20 @@ export function addShrink(program: Command, session: Session): void {
       const budget = new TimeBudget({ budgetMs: flags.budget, startedMs: session.startedMs });
       const threads = ShrinkThreads.of(found.options, flags.jobs ?? defaultJobs(), catalogue);
       let divergence: string | undefined;
-      const end = { isUnfinished: false, isWhole: false };
+      const end: { why?: Unfinished; best?: FailingRun | undefined; skipsLastPhase?: boolean } = {};
+      const lastMs = () => Math.max(budget.limitMs, LEAST_MS) - budget.spentMs();
+      const time = new ShrinkTime(found, () => (steps.length === 0 ? lastMs() : budget.limitMs - budget.spentMs()));
+      const keep = (run: FailingRun) => keepUnstored(run, join(store.path, `${folder.id}.smallest.schedule.json`));
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
           catalogue,
           store,
           signal,
           threads,
-          budgetMs: flags.budget,
-          hasTime: () => steps.length + cameBack.runs === 0 || budget.hasTime(budget.slackMs),
-          limits: { leftMs: () => (steps.length === 0 ? Number.POSITIVE_INFINITY : budget.leftMs()) },
+          budgetMs: flags.budget === undefined ? undefined : Math.max(flags.budget, LEAST_MS),
+          // A run in real time is never cut off, so the first begins in any case.
+          hasTime: () => (!record.virtualTime && steps.length + cameBack.runs === 0) || time.triesLeftMs() > 0,
+          ...(record.virtualTime && { limits: { leftMs: time.triesLeftMs } }),
           onProgress: (progress) => view.update(progress, `${steps.at(-1)?.left ?? 'repeating the failure'} · `),
           headroom: new Headroom(mostWaitingRuns()),
           onStored(trial) {
@@ -118,12 +124,13 @@ export function addShrink(program: Command, session: Session): void {
             cameBack.failed += failed;
             cameBack.runs += runs;
           },
-          onUnfinished() {
-            end.isUnfinished = true;
+          onUnfinished(why) {
+            end.why = why;
           },
           // Keep the system options of the failed run, because the user chose them.
           keptOptions: Object.keys(options.systemOptions),
-          onStep({ name: step, runs, options }) {
+          onStep({ name: step, runs, options, wallMs }) {
+            time.onStep({ wallMs });
             const left = sizeOf(options);
             steps.push({ name: step, runs, left });
             const line = `${step} after ${count(runs, 'run')}: ${left}`;
@@ -135,30 +142,28 @@ export function addShrink(program: Command, session: Session): void {
             }
           },
         };
-        divergence = await whyNotShrinkable(found, environment);
+        // Each start of a server is costly, so its runs are compared only if the failure does not come back.
+        if (!found.scheduled.lean) divergence = await whyNotShrinkable(found, environment, true);
         if (divergence) return undefined;
         const best = await shrinkSchedule(found, environment);
-        const told = await stored(best, { ...environment, limits: {} });
-        end.isWhole = best !== undefined && !hasLess(best, found);
-        if (best && !told && signal.aborted)
-          return {
-            ...best.record,
-            replay: keepUnstored(best, join(store.path, `${folder.id}.smallest.schedule.json`)),
-          };
+        end.best = best;
+        end.skipsLastPhase =
+          best !== undefined && threads !== undefined && isOnlySlow(best.record) && !time.allowsLastPhase(best.record);
+        const leftMs = () => lastMs() + budget.slackMs;
+        const told = await stored(best, { ...environment, limits: { leftMs } }, time);
+        if (best && !told && (signal.aborted || leftMs() <= 0)) return { ...best.record, replay: keep(best) };
         if (told && waits && steps.length > 1) {
           // Measure the failure rate with fresh runs. The smallest run was chosen because it failed, so counting it
           // would bias the rate.
-          const { failing, runs } = await attemptAll(
-            Array<RunOptions>(MOST_AT_ONCE).fill(told.options),
-            told.failure,
-            environment,
-          );
-          Object.assign(cameBack, { failed: failing.length, runs });
+          const tries = new Tries(told.options.backend, told.failure, { budgetMs: Infinity }, environment);
+          await tries.repeat(told.options, MOST_AT_ONCE);
+          Object.assign(cameBack, { failed: tries.failed, runs: tries.runs });
         }
         if (told) return told.record;
         // Nothing was shrunk. Plan the run only to throw the reason if it is not possible at all.
         await planRun(found.scheduled, catalogue);
         if (signal.aborted) throw new AssayError('harness', 'interrupted before anything was shrunk');
+        if (time.triesLeftMs() > 0) divergence = await whyNotShrinkable(found, environment);
         return undefined;
       }).finally(() => threads?.close());
       // Delete the trials, except those with a different violation, which may never recur.
@@ -172,13 +177,16 @@ export function addShrink(program: Command, session: Session): void {
           session.note(`The shrunk run was not compared with valid runs: ${messageOf(error)}.`),
         );
       }
+      const gaveUp = divergence ? undefined : whyGivenUp(smallest && end.best, end.why);
+      const unshrunk = smallest ? undefined : keep({ ...found, options: found.scheduled });
       if (smallest) printRun(smallest, shrunk, session);
-      else
-        session.print(
-          `${divergence ?? `The faults of ${folder.id} did not lead to ${rule} again, so nothing was shrunk.`} Its verdict stands.`,
-        );
-      if (smallest && end.isWhole) session.print('Nothing before the violation was removed.');
-      if (smallest && end.isUnfinished && store.names().includes(smallest.id))
+      if (end.skipsLastPhase)
+        session.print('No time was left to tell whether the cluster is stuck or slow. Its replay does.');
+      if (smallest && gaveUp) session.print(gaveUp);
+      if (unshrunk)
+        session.print(`${divergence ?? gaveUp} The verdict of ${folder.id} stands.\nIts schedule: ${unshrunk}`);
+      if (smallest && end.best && !hasLess(end.best, found)) session.print('Nothing before the violation was removed.');
+      if (smallest && end.why && shrunk)
         session.print(`Shrink further: npx assay shrink ${runWord(store.path, smallest.id)}`);
       const isCounted = waits && cameBack.runs > 0;
       if (isCounted) session.print(describeComeback(cameBack));
@@ -187,6 +195,8 @@ export function addShrink(program: Command, session: Session): void {
         steps,
         ...(isCounted && { cameBack }),
         ...(divergence && { divergence }),
+        ...(gaveUp && { gaveUp }),
+        ...(unshrunk && { unshrunk }),
       });
       session.exitCode = exitCodeOfRun(smallest ?? { verdict: 'unknown' });
     });

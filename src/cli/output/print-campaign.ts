@@ -241,6 +241,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,
+      failure.gaveUp && `  ${failure.gaveUp}`,
       cameBack && `  ${describeComeback(cameBack)}`,
       failure.unusual && renderUnusual(failure.unusual),
       shown?.runId && reportLine(results, shown.runId),

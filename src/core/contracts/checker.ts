@@ -96,6 +96,8 @@ export interface Anomaly {
     /** Sentences: which nodes answered the anomaly's operations, and which faults were active. */
     readonly answers?: string | undefined;
     readonly faults?: string | undefined;
+    /** The sentences of `faults` that say what disks lost. */
+    readonly losses?: string | undefined;
     /** Sentences: what the node at fault last said of itself, and the errors that logs repeat about it. */
     readonly reports?: string | undefined;
     readonly logs?: string | undefined;

@@ -3,6 +3,8 @@ import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { printable } from '../../core/kernel/printable.js';
 import type { RunRecord } from '../store/run-record.js';
+import { tellsLoss } from '../story/guest-story.js';
+import { stretches } from '../story/story-event.js';
 import { describeError, describeFinding, type Finding, harmFirst, judgesOf } from '../verdict/findings.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
@@ -108,15 +110,20 @@ export function renderStory(story: readonly string[], columns = 100): string {
 }
 
 /** A story with more steps than this shows only its first and last. It was not shrunk, or not for long enough. */
-const LONG_STORY = { steps: 30, first: 5, last: 15 } as const;
+const LONG_STORY = { steps: 30, first: 5, last: 15, losses: 3 } as const;
 
-/** As {@link renderStory}, but without the middle of a long story. */
+/** As {@link renderStory}, but of the middle of a long story only the last steps in which a disk lost something. */
 export function renderAbridgedStory(story: readonly string[], columns = 100): string {
   const steps = numbered(story, columns);
-  const { first, last } = LONG_STORY;
-  const leftOut = steps.length - first - last;
-  if (steps.length > LONG_STORY.steps) steps.splice(first, leftOut, `     … ${leftOut} more steps, in campaign.json`);
-  return steps.join('\n');
+  if (steps.length <= LONG_STORY.steps) return steps.join('\n');
+  const { first, last, losses } = LONG_STORY;
+  const lossy = [...story.keys()].filter((place) => tellsLoss(story[place] ?? '')).slice(-losses);
+  const isShown = (place: number) => place < first || place >= steps.length - last || lossy.includes(place);
+  return stretches(story.keys(), (before, place) => !isShown(before) && !isShown(place))
+    .map(({ first: from, last: to }) =>
+      isShown(from) ? steps[from] : `     … ${count(to - from + 1, 'more step')}, in campaign.json`,
+    )
+    .join('\n');
 }
 
 function numbered(story: readonly string[], columns: number): string[] {

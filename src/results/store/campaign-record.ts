@@ -74,7 +74,9 @@ export const foundFailureSchema = failureSchema.extend({
    * For a run that cannot be replayed: how often it was retried before shrinking, and how often the failure recurred.
    */
   cameBack: z.object({ failed: z.number().int(), runs: z.number().int() }).optional(),
-  /** The command that repeats a run which is smaller than the stored ones. Ctrl-C or the budget left no time to store it. */
+  /** Says why shrinking has left a long run. */
+  gaveUp: z.string().optional(),
+  /** The command that repeats the smallest run or schedule, if it was not stored, as for lack of time. */
   unstored: z.string().optional(),
   /** Present if no time has been found yet to shrink it. `--resume` then does that. */
   awaitsShrinking: z.boolean().optional(),

@@ -31,6 +31,7 @@ const anomalySchema = z.object({
     .object({
       answers: z.string().optional(),
       faults: z.string().optional(),
+      losses: z.string().optional(),
       reports: z.string().optional(),
       logs: z.string().optional(),
       triggers: z.array(z.string()).readonly().optional(),

@@ -15,7 +15,7 @@ import { provenAtUs } from '../verdict/findings.js';
 import { LossWords } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
 import { Repetitions, type Sign } from './repetitions.js';
-import { named, type StoryEvent } from './story-event.js';
+import { about, named, type StoryEvent } from './story-event.js';
 
 /** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
 const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 150 } as const;
@@ -98,9 +98,8 @@ export class GuestStory {
   tell(anomaly: Anomaly, isStuck = false, twins: readonly TwinLife[] = []): StoryEvent[] {
     const repeated = isStuck ? this.firstRepeated(provenAtUs(anomaly), twins) : [];
     return [
-      ...this.crashes.flatMap(({ step }) => step ?? []),
-      ...this.losses,
-      ...(repeated.length > 0 ? repeated : this.lastUnusual(anomaly, twins)),
+      ...about('faults', [...this.crashes.flatMap(({ step }) => step ?? []), ...this.losses]),
+      ...about('signs', repeated.length > 0 ? repeated : this.lastUnusual(anomaly, twins)),
     ];
   }
 
@@ -143,6 +142,11 @@ export class GuestStory {
         .map(logging),
     ];
   }
+}
+
+/** Whether a step of a story says what a disk lost. */
+export function tellsLoss(step: string): boolean {
+  return /the disk of [^;]+ loses /.test(step);
 }
 
 /** A twin sends and receives under its node's name. */

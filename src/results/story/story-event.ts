@@ -10,6 +10,12 @@ export interface StoryEvent {
   readonly text: string;
   /** True if the event is caused by a fault in the same microsecond, and so must be listed after it. */
   readonly isEffect?: boolean;
+  /** Neighbours with the same topic may share a step. */
+  readonly topic?: 'faults' | 'leaders' | 'operations' | 'signs' | undefined;
+}
+
+export function about<Event extends StoryEvent>(topic: StoryEvent['topic'], events: readonly Event[]): Event[] {
+  return events.map((event) => ({ ...event, topic }));
 }
 
 /** "n1, n2 and n10" */

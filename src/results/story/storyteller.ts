@@ -8,8 +8,9 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { isBuiltInStep } from '../../core/history/trace-vocabulary.js';
 import { Traitors } from '../../core/history/traitors.js';
 import { type TwinLife, twinLives } from '../../core/history/twins.js';
+import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { showTime } from '../../core/kernel/units.js';
+import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { type Failure, findingOf } from '../verdict/failure.js';
 import { brokenRule, type Finding, findingsOf, provenAtUs, testimonyOf } from '../verdict/findings.js';
@@ -17,9 +18,11 @@ import { restsOnStatusAlone } from '../verdict/status-alone.js';
 import { operationText } from '../words/describe-operation.js';
 import { commandEvents } from './command-events.js';
 import { faultEvents } from './fault-events.js';
+import { FEW_STEPS, inFewerSteps } from './fewer-steps.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
-import type { StoryEvent } from './story-event.js';
+import { type Standstill, Standstills } from './standstill.js';
+import { about, type StoryEvent } from './story-event.js';
 
 /** One function per protocol, which picks that protocol's steps from a trace and describes them. */
 const PROTOCOLS = [raftEvents, pbftEvents];
@@ -41,6 +44,7 @@ export class Storyteller {
   private readonly reportedLeaders: StoryEvent[] = [];
   private readonly leading = new Map<NodeId, string>();
   private readonly traitors = new Traitors(Number.POSITIVE_INFINITY);
+  private readonly standstills = new Standstills();
   /** The nodes that were asked for their status. */
   private readonly nodes = new Set<NodeId>();
 
@@ -59,6 +63,7 @@ export class Storyteller {
 
   observe(event: RunEvent): void {
     this.traitors.observe(event);
+    this.standstills.observe(event);
     if (event.kind === 'trace') {
       if (this.ownSteps) this.ownSteps.observe(event);
       else if (event.name !== 'Send' && event.name !== 'Receive' && isBuiltInStep(event)) this.trace.push(event);
@@ -85,14 +90,21 @@ export class Storyteller {
     const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
     const [cause = end] = findingsOf(checks);
     const twins = twinLives(this.traitors.list(), [...this.nodes]);
-    const witnessed = witness?.tell(end.anomaly, LIVENESS_CHECKS.includes(end.checker), twins) ?? [];
+    const isStuck = LIVENESS_CHECKS.includes(end.checker);
+    const witnessed = witness?.tell(end.anomaly, isStuck, twins) ?? [];
+    const standstill = isStuck ? this.standstills.at(ending.timeUs) : undefined;
+    const explains = ({ timeUs, topic }: StoryEvent) =>
+      topic !== 'faults' || timeUs < (standstill?.faultUs ?? Infinity);
     const events = until<Invocation>([
-      ...witnessed.filter(({ isEffect }) => !isEffect),
-      ...faultEvents(this.faults, twins),
-      ...witnessed.filter(({ isEffect }) => isEffect),
-      ...(steps.length > 0 ? steps : this.leaders()),
+      ...[
+        ...witnessed.filter(({ isEffect }) => !isEffect),
+        ...about('faults', faultEvents(this.faults, twins)),
+        ...witnessed.filter(({ isEffect }) => isEffect),
+      ].filter(explains),
+      ...(standstill ? [this.laterFaults(standstill, ending.timeUs)] : []),
+      ...(steps.length > 0 ? steps : about('leaders', this.leaders())),
       ...commandEvents(this.operations, ending.timeUs, wrongOperationOf(end)),
-      ...this.operationEvents(end),
+      ...about('operations', this.operationEvents(end)),
       ...[violationEvent(cause)].filter(({ timeUs, text }) => timeUs < ending.timeUs && text !== ending.text),
     ]);
     // If nothing happened between the invocation of the wrong operation and its end, one step tells both.
@@ -102,7 +114,21 @@ export class Storyteller {
     const details = isFolded ? ` (${invocation.details})` : '';
     const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
     const last = sentenceOf({ ...ending, text: `${ending.text}${details}${basis}` });
-    return this.withOwnNames([...together(events).map(sentenceOf), [last, ...testimonyOf(end.anomaly)].join(' ')]);
+    const told = witness ? inFewerSteps(together(events), FEW_STEPS - 1) : together(events);
+    // Only a witness sees the disks, but the finding knows what they lost last.
+    const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];
+    return this.withOwnNames([...told.map(sentenceOf), [last, testimonyOf(end.anomaly), losses].flat().join(' ')]);
+  }
+
+  /** One step for all faults that hit a cluster which was stuck already. */
+  private laterFaults({ fromUs, faultUs }: Standstill, endUs: Micros): StoryEvent {
+    const later = this.faults.filter(
+      ({ phase, timeUs, beganUs = timeUs }) => phase === 'inject' && beganUs >= faultUs && beganUs <= endUs,
+    );
+    const kinds = enumerated([...new Set(later.map(({ fault }) => fault.kind))]);
+    const stuck = `the cluster has served nobody for ${formatDuration(faultUs - fromUs)} without a fault`;
+    const faults = `${count(later.length, 'later fault')} (${kinds}) ${later.length === 1 ? 'is' : 'are'} left out here`;
+    return { timeUs: faultUs, text: `${stuck}, so ${faults}` };
   }
 
   /** Adds a node's own name where the story first mentions it, because its log and its peers use that name. */
@@ -201,9 +227,9 @@ export function titleInStory(anomaly: Finding['anomaly']): string {
 /** Joins what happens in the same microsecond, such as an election and the leader's first entry. */
 function together(events: readonly StoryEvent[]): StoryEvent[] {
   const joined: StoryEvent[] = [];
-  for (const { timeUs, text } of events) {
+  for (const { timeUs, text, topic } of events) {
     const before = joined.at(-1)?.timeUs === timeUs ? joined.pop() : undefined;
-    joined.push({ timeUs, text: before ? `${before.text}; ${text}` : text });
+    joined.push({ timeUs, topic, text: before ? `${before.text}; ${text}` : text });
   }
   return joined;
 }

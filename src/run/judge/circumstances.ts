@@ -1,6 +1,7 @@
 import { hasOwnPlaces } from '../../checkers/crashes.js';
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { AFTER_CRASH } from '../../checkers/liveness/health.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
@@ -15,6 +16,8 @@ import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { asAt } from '../../core/ports/functions.js';
+import { Standstills } from '../../results/story/standstill.js';
+import { provenAtUs } from '../../results/verdict/findings.js';
 import { LossWords } from '../../results/words/describe-disk-loss.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 import { LastReports } from './last-reports.js';
@@ -50,6 +53,7 @@ export class Circumstances {
   private readonly answers = new Map<ProcessId, Answers>();
   private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly lost: readonly DiskLoss[] }[] =
     [];
+  private readonly standstills = new Standstills();
   private changes = 0;
   private knownUntilUs: Micros = Number.POSITIVE_INFINITY;
   private readonly reports: LastReports;
@@ -59,6 +63,7 @@ export class Circumstances {
   }
 
   observe(event: RunEvent): void {
+    this.standstills.observe(event);
     if (event.kind === 'ok') this.answered(event, event.node);
     // Record no node for a refusal or a timeout, because neither can be a wrong answer. A failed compare-and-set can.
     else if (event.kind === 'fail' || event.kind === 'info')
@@ -86,13 +91,24 @@ export class Circumstances {
   private told(anomaly: Anomaly, checker: string): Anomaly {
     const answers = this.whoAnswered(anomaly);
     const during = this.faultsDuring(anomaly);
-    const faults =
-      [during, this.lastHold(anomaly, during), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
+    const losses = this.lastLoss(anomaly);
+    const faults = [during, this.lastHold(anomaly, during), losses].filter(Boolean).join(' ') || undefined;
     const reports = anomaly.circumstances?.reports ?? this.whatWasReported(anomaly);
     if (answers === undefined && faults === undefined && reports === undefined) return anomaly;
-    const triggers = this.triggersOf(anomaly, hasOwnPlaces(checker));
-    const sentences = { ...(answers && { answers }), ...(reports && { reports }), ...(faults && { faults }) };
+    const triggers = this.triggersOf(this.beforeLaterFaults(anomaly, checker), hasOwnPlaces(checker));
+    const sentences = {
+      ...(answers && { answers }),
+      ...(reports && { reports }),
+      ...(faults && { faults }),
+      ...(losses && { losses }),
+    };
     return { ...anomaly, circumstances: { ...sentences, ...(triggers.length > 0 && { triggers }) } };
+  }
+
+  /** Dates a lack of progress before the faults that hit a cluster which was stuck already. */
+  private beforeLaterFaults(anomaly: Anomaly, checker: string): Anomaly {
+    const standstill = LIVENESS_CHECKS.includes(checker) ? this.standstills.at(provenAtUs(anomaly)) : undefined;
+    return standstill ? { ...anomaly, fromUs: standstill.fromUs, toUs: standstill.faultUs - 1 } : anomaly;
   }
 
   /** The faults during the anomaly and just before it. If it came in a calm time, those before the calm. */

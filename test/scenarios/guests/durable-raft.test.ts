@@ -51,7 +51,8 @@ describe('a power failure that costs three disks something, of which the failure
 
   inTurn(it)('is told without the harmless loss, even in the first story of a hunt', async () => {
     const run = await found();
-    const shrunk = await shrinkSchedule({ ...run, scheduled: { ...run.scheduled, lean: true } }, environment, true);
+    const untold = { ...run, record: { ...run.record, story: undefined }, scheduled: { ...run.scheduled, lean: true } };
+    const shrunk = await shrinkSchedule(untold, environment);
     expect(disksIn(shrunk)).toEqual(['n0', 'n1']);
   });
 });

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { readFailingRun } from '../../../src/campaign/shrink/attempt.js';
@@ -5,6 +6,7 @@ import { type ShrinkSettings, shrinkFailure } from '../../../src/campaign/shrink
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
+import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -74,6 +76,19 @@ describe('a failure that a campaign found', () => {
     expect([smallest?.runId, story?.runId]).toEqual([found.id, found.id]);
     expect(story?.events.join('\n')).toMatch(STORY);
     expect(store.names()).toEqual([found.id]);
+  });
+
+  it('leaves its schedule, and says that it gave up, if the time suffices for no try', async () => {
+    const { shrink } = await foundOn(simBackend);
+    const unstoredFile = join(temporaryFolder(), 'left.json');
+    const { gaveUp, unstored } = await shrink({ unstoredFile, leftMs: () => 0 });
+    expect(gaveUp).toBe('Shrinking gave up: its time ended before any schedule had shown the failure again.');
+    expect(unstored).toMatch(/assay replay .*left.json/);
+    const replayed = await performTrial(await readScheduleFile(unstoredFile), {
+      catalogue: all,
+      signal: new AbortController().signal,
+    });
+    expect(replayed.story?.join('\n')).toMatch(STORY);
   });
 
   it('keeps the trigger that it needs', async () => {

@@ -216,6 +216,21 @@ describe('shrinking', () => {
     expect(told?.options.schedule?.faults).toMatchObject([{ fault: { nodes: [expect.any(String)] } }]);
   });
 
+  it('keeps no run whose story is longer than the one that it began with', async () => {
+    const fault = { kind: 'disk-full', nodes: ['n1', 'n2', 'n3'] } as const;
+    const faults: ScheduledFault[] = [{ fromUs: 100_000, untilUs: 400_000, nemesis: 'disk', fault }];
+    const options = runOptions({ system: 'raft', systemOptions, nodes: 3, timeLimitMs: 600, rate: 20 });
+    const found = await failing({ ...options, schedule: { faults, shows: failure } });
+    const stepsAfter = async (story: string[] | undefined) => {
+      let steps = 0;
+      const onStep = () => void steps++;
+      await shrinkSchedule({ ...found, record: { ...found.record, story } }, { ...settings, mostRuns: 8, onStep });
+      return steps;
+    };
+    expect(await stepsAfter(found.record.story)).toBeGreaterThan(1);
+    expect(await stepsAfter(['a single step'])).toBe(1);
+  });
+
   inTurn(it)('drops needless options that follow a needed one, and keeps those of the user', async () => {
     const options = runOptions({
       system: 'raft',

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
+import type { RunEvent } from '../../../src/core/history/events.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
+import { renderAbridgedStory } from '../../../src/results/report/terminal.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
+import { GuestStory } from '../../../src/results/story/guest-story.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
+import { Circumstances } from '../../../src/run/judge/circumstances.js';
 
 const cut = (text: string): Fault => ({
   kind: 'cut',
@@ -53,4 +57,83 @@ it.each([
   expect(teller.tell([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }])).toContain(
     `1.000 s: process 0 invokes ${text}.`,
   );
+});
+
+const SECOND = 1e6;
+
+/** Faults of 100 ms, one each second. */
+function faultsFrom(seconds: number, length: number, fault: Fault): RunEvent[] {
+  return Array.from({ length }, (_, id) => {
+    const event = { kind: 'fault', id, nemesis: fault.kind, fault, probe: { confirmed: true, detail: '' } } as const;
+    const timeUs = (seconds + id) * SECOND;
+    return [
+      { ...event, phase: 'inject', timeUs },
+      { ...event, phase: 'heal', timeUs: timeUs + 100_000 },
+    ] as const;
+  }).flat();
+}
+
+/** The story and the triggers of a violation at 100 s. A power failure undoes a rename. */
+function told(events: readonly RunEvent[], checker: string, hasWitness = false) {
+  const [teller, circumstances] = [new Storyteller({ rule: 'r', checker }), new Circumstances()];
+  const witness = new GuestStory();
+  for (const event of events) {
+    teller.observe(event);
+    circumstances.observe(event);
+    if (event.kind !== 'fault' || event.phase !== 'inject' || event.fault.kind !== 'power') continue;
+    const rename = { kind: 'name', step: 'rename', path: '/data/snapshot', ageUs: SECOND } as const;
+    for (const each of [witness, circumstances]) each.onDiskLoss(event.timeUs, 'n1', [rename]);
+  }
+  const anomalies = [{ kind: 'r', title: 'it fails', story: [], operations: [], fromUs: 90e6, toUs: 100e6 }];
+  const checks = circumstances.addTo([{ checker, verdict: 'invalid', summary: '', facts: {}, anomalies }]);
+  const story = teller.tell(checks, hasWitness ? witness : undefined) ?? [];
+  return { story, triggers: checks[0]?.anomalies[0]?.circumstances?.triggers };
+}
+
+it('faults that hit a cluster which had long served nobody are one step of its story, and no trigger', () => {
+  const read = { process: 0, f: 'read', key: 'x' };
+  const refused = [1, 2, 3].map((at): RunEvent => ({ ...read, kind: 'fail', error: 'no', timeUs: at * SECOND }));
+  const served = (at: number): RunEvent => ({ ...read, kind: 'ok', timeUs: at * SECOND });
+  const pauses = faultsFrom(60, 22, { kind: 'pause', nodes: ['n1'] });
+  expect(told([...refused, ...pauses], 'availability')).toEqual({
+    story: [
+      '60.000 s: the cluster has served nobody for 60.00 s without a fault, so 22 later faults (pause) are left out here.',
+      '100.000 s: it fails.',
+    ],
+    triggers: undefined,
+  });
+  const whole = { story: { length: 45 }, triggers: ['pause'] };
+  expect(told([...refused, served(55), ...pauses], 'availability')).toMatchObject(whole);
+  expect(told([...refused, ...pauses, served(85)], 'availability')).toMatchObject(whole);
+  expect(told(pauses, 'availability')).toMatchObject(whole);
+  expect(told([...refused, ...pauses], 'crashes')).toMatchObject(whole);
+});
+
+it('a story that is told from stored events still has the rename that a power failure undid', () => {
+  const { story } = told(faultsFrom(60, 1, { kind: 'power', nodes: ['n1'] }), 'c');
+  expect(story.at(-1)).toMatch(
+    /it fails. In the power failure at 60.000 s, the disk of n1 lost the rename to snapshot/,
+  );
+});
+
+it('an abridged story keeps the step in which a disk lost something', () => {
+  const kills = (from: number) => faultsFrom(from, 10, { kind: 'kill', nodes: ['n2'] });
+  const { story } = told(
+    [...kills(1), ...faultsFrom(20, 1, { kind: 'power', nodes: ['n1'] }), ...kills(30)],
+    'c',
+    true,
+  );
+  expect(renderAbridgedStory(story, 200)).toMatch(
+    /… 15 more steps, in campaign.json\n 21. 20.000 s: n1 loses power; the disk of n1 loses the rename.*\n +… 7 more steps/,
+  );
+});
+
+it('a story of guests with a few steps too many joins the closest, and a long one joins none', () => {
+  const storyOf = (faults: number) => told(faultsFrom(60, faults, { kind: 'kill', nodes: ['n1'] }), 'c', true).story;
+  expect(storyOf(7).slice(2, 5)).toEqual([
+    '62.000 s: n1 is killed; at 62.100 s, n1 restarts.',
+    '63.000 s: n1 is killed.',
+    '63.100 s: n1 restarts.',
+  ]);
+  expect([5, 7, 20].map((faults) => storyOf(faults).length)).toEqual([11, 12, 41]);
 });

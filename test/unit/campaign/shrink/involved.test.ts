@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { aroundViolation, fewerEpisodes } from '../../../../src/campaign/shrink/involved.js';
+import { fewerEpisodes, involvedKeys, untilViolation } from '../../../../src/campaign/shrink/involved.js';
 import type { ScheduledRun } from '../../../../src/results/store/schedule-file.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
@@ -23,6 +23,7 @@ const involved = {
   invokedUs: [31 * SECOND, 33 * SECOND],
   clients: 2,
   keys: ['k1'],
+  servedUntilUs: 60 * SECOND,
   onOtherKeys: Array.from({ length: 30 }, (_, half) => 2 * half),
   leaders: [
     { fromUs: 0, node: 'n1' },
@@ -32,17 +33,24 @@ const involved = {
 
 const episodesOf = ({ schedule }: ScheduledRun) => schedule.faults.map(({ nemesis }) => nemesis.at(-1)).join('');
 
-it('the first tries keep only the last episodes before the violation, and the very first only its keys', () => {
-  const tries = aroundViolation({ options, atUs: 34 * SECOND, involved });
-  expect(tries.map(episodesOf)).toEqual(['4', '4', '34', '1234']);
-  expect(tries[0]?.schedule.operations?.map(({ number }) => number)).toEqual([25, 27, 29, 31, 33]);
-  expect(tries[0]?.schedule.faults[0]).toMatchObject({ fromUs: 7 * SECOND, leader: 'n3' });
-  expect(tries.at(-1)?.timeLimitMs).toBe(34_300);
+it('a schedule ends just after its violation', () => {
+  const ended = untilViolation({ options, atUs: 34 * SECOND, involved });
+  expect([episodesOf(ended), ended.timeLimitMs]).toEqual(['1234', 34_300]);
 });
 
 it('a violation that only a final read shows keeps the episode after its last write', () => {
-  const tries = aroundViolation({ options, atUs: 62 * SECOND, involved: { ...involved, invokedUs: [21e6, 62e6] } });
-  expect(tries.map(episodesOf).at(-1)).toBe('1234');
+  const ended = untilViolation({ options, atUs: 62 * SECOND, involved: { ...involved, invokedUs: [21e6, 62e6] } });
+  expect(episodesOf(ended)).toBe('1234');
+});
+
+it('a cluster that does not recover needs no load after its last fault', () => {
+  const failure = { rule: 'not-recovered', checker: 'availability' };
+  expect(untilViolation({ options, atUs: 120 * SECOND, involved, failure }).timeLimitMs).toBe(55_300);
+});
+
+it('the keys of the violation are all that a try needs', () => {
+  const [run] = involvedKeys.candidates({ options, atUs: 58 * SECOND, involved }, { keptOptions: [], leastNodes: 3 });
+  expect(run?.schedule.operations?.slice(0, 3).map(({ number }) => number)).toEqual([1, 3, 5]);
 });
 
 it('shrinking drops the first half of the episodes, and then each but the last', () => {

@@ -1,0 +1,119 @@
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { STANDSTILL_US } from '../../results/story/standstill.js';
+import type { FailingRun } from './attempt.js';
+import { endedAt, episodeStarts, SHORTEST_US, untilViolation, without } from './involved.js';
+
+/** A further hunt without episodes lasts this many times as long as the faults that it stands for. */
+const HUNTED_LENGTH = 2;
+
+/**
+ * The episodes of a failing run, numbered from 0, and shorter runs with only some of them. In a run that played none, an
+ * episode is any group of faults that overlap.
+ */
+export class FailingEpisodes {
+  /** The schedule up to the violation. */
+  readonly whole: ScheduledRun;
+  /** The episode in which the run failed. It is -1 if the run had failed before the first. */
+  readonly last: number;
+  /** Whether the violation is a lack of progress, which needs no later episode to show. */
+  readonly isStandstill: boolean;
+  private readonly startsUs: readonly Micros[];
+
+  constructor(private readonly failing: FailingRun) {
+    const { scheduled, involved, failure } = failing;
+    this.isStandstill = LIVENESS_CHECKS.includes(failure.checker);
+    this.whole = untilViolation({ ...failing, options: scheduled });
+    const { faults } = this.whole.schedule;
+    this.startsUs = (involved.episodesUs ?? episodeStarts(faults)).filter(
+      (startUs) => startUs < usFromMs(this.whole.timeLimitMs),
+    );
+    const latestUs = this.isStandstill ? involved.servedUntilUs + STANDSTILL_US : Number.POSITIVE_INFINITY;
+    this.last = this.at(Math.max(-1, ...faults.flatMap(({ fromUs }) => (fromUs <= latestUs ? fromUs : []))));
+  }
+
+  /** The failing episode and those just before it. */
+  lastOnes(length: number): number[] {
+    return this.before(this.last + 1).slice(-length);
+  }
+
+  before(end: number): number[] {
+    return Array.from({ length: end }, (_, episode) => episode);
+  }
+
+  /** The failing episode, and those that had an operation of the violation. */
+  involved(): number[] {
+    const others = this.failing.involved.invokedUs.map((timeUs) => this.at(timeUs));
+    return this.before(this.last + 1).filter((episode) => episode === this.last || others.includes(episode));
+  }
+
+  /** The schedule of these episodes. Until it first leaves one out, it replays the failing run exactly. */
+  played(kept: readonly number[]): ScheduledRun {
+    const { startsUs, failing } = this;
+    const lastKept = Math.max(...kept);
+    const endUs = lastKept < this.last || this.isStandstill ? startsUs[lastKept + 1] : undefined;
+    let run = endUs === undefined ? this.whole : endedAt(this.whole, endUs);
+    // The latest gap comes first, so that the times of the others stay.
+    for (const [place, episode] of [...kept.entries()].reverse()) {
+      const [fromUs = 0, toUs = 0] = [startsUs[(kept[place - 1] ?? -1) + 1], startsUs[episode]];
+      if (fromUs < toUs) run = without(run, fromUs, toUs, failing);
+    }
+    return run;
+  }
+
+  /** A run without faults. A standstill keeps the start of the load, and any other failure the operations that show it. */
+  faultless(): ScheduledRun {
+    const firstUs = this.whole.schedule.faults[0]?.fromUs ?? Number.POSITIVE_INFINITY;
+    const [first] = this.involved();
+    const run =
+      this.isStandstill || first === undefined
+        ? endedAt(this.whole, this.isStandstill ? Math.min(firstUs, SHORTEST_US) : firstUs)
+        : this.played(this.before(this.last + 1).slice(first));
+    return { ...run, schedule: { ...run.schedule, faults: [] } };
+  }
+
+  /**
+   * A short run with the nemeses of these episodes. Unlike a schedule, they wait for what they aim at, such as an election
+   * or an acknowledgement. Undefined if the failing run had no nemeses.
+   *
+   * @param names the nemeses that may play. Default: all whose faults these episodes had.
+   */
+  hunted(kept: readonly number[], names?: readonly string[]): RunOptions | undefined {
+    const { options, involved } = this.failing;
+    const offered = options.nemeses.filter(({ name }) => names?.includes(name) ?? true);
+    if (involved.episodesUs) {
+      const numbers = [...new Set(options.nemeses.map(episodeOf))].filter(Boolean).sort((left, right) => left - right);
+      const nemeses = kept.flatMap((episode, place) =>
+        offered
+          .filter((nemesis) => episodeOf(nemesis) === numbers[episode])
+          .map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
+      );
+      return nemeses.length > 0 ? { ...options, nemeses } : undefined;
+    }
+    const { schedule, timeLimitMs: playedMs } = this.played(kept);
+    const nemeses = offered.filter(
+      (nemesis) => episodeOf(nemesis) === 0 && schedule.faults.some((each) => each.nemesis === nemesis.name),
+    );
+    const timeLimitMs = Math.max(HUNTED_LENGTH * playedMs, msFromUs(SHORTEST_US));
+    const isShorter = timeLimitMs < this.whole.timeLimitMs;
+    return nemeses.length > 0 && isShorter ? { ...options, nemeses, timeLimitMs } : undefined;
+  }
+
+  /** The episodes that had a fault of one of these nemeses. */
+  having(names: readonly string[]): number[] {
+    const own = this.whole.schedule.faults.filter(({ nemesis }) => names.includes(nemesis));
+    return this.before(this.last + 1).filter((episode) => own.some(({ fromUs }) => this.at(fromUs) === episode));
+  }
+
+  /** The real time that a part of the failing run would take. */
+  costMs({ timeLimitMs }: RunOptions): number {
+    const { record, scheduled } = this.failing;
+    return (record.wallMs * timeLimitMs) / scheduled.timeLimitMs;
+  }
+
+  private at(timeUs: Micros): number {
+    return this.startsUs.findLastIndex((startUs) => startUs <= timeUs);
+  }
+}

@@ -1,0 +1,110 @@
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { closest, independent } from '../changed/nearby.js';
+import type { FailingRun } from './attempt.js';
+import { FailingEpisodes } from './episodes.js';
+import type { Tries } from './tries.js';
+
+// A run of guests is costly, so shrinking first looks for a short run with the same failure.
+
+type Short = FailingRun<ScheduledRun> | undefined;
+
+/** What the search needs of {@link Tries}. */
+export type ShortTries = Pick<Tries, 'firstFailing' | 'fits' | 'keep' | 'leftMs' | 'mayContinue'>;
+
+/** So many last episodes are tried by themselves. Only a longer run is bisected. */
+const NEAR = 4;
+
+/** A long try must leave time for the short ones that follow: it may take this share of what is left. */
+const LONG_SHARE = 1 / 3;
+
+/** How many runs a further hunt makes. */
+const HUNTED_RUNS = 6;
+
+/** Searches the episodes of a failing run for the few that its failure needs. */
+export class ShortRuns {
+  private huntedRuns = 0;
+
+  constructor(
+    private readonly episodes: FailingEpisodes,
+    private readonly tries: ShortTries,
+  ) {}
+
+  /** The cheapest tries come first. Undefined if only the whole run is left to try. */
+  async first(): Promise<Short> {
+    const { episodes, tries } = this;
+    const alone = episodes.lastOnes(1);
+    return (
+      (await this.played('the failing episode alone', alone)) ??
+      (await this.tried('no fault at all', episodes.faultless())) ??
+      (await this.hunted(alone)) ??
+      (await this.played('the episodes of the violation', episodes.involved())) ??
+      (await this.played('the last episodes', episodes.lastOnes(2))) ??
+      (await this.hunted(episodes.lastOnes(2))) ??
+      (await this.played('the last episodes', episodes.lastOnes(NEAR))) ??
+      (await this.bisected()) ??
+      (episodes.costMs(episodes.whole) > LONG_SHARE * tries.leftMs() ? await this.huntedAgain() : undefined)
+    );
+  }
+
+  /**
+   * Hunts for the failure with other seeds, in the last one, two or three episodes.
+   *
+   * @param names the only nemeses that play. Default: all.
+   */
+  async huntedAgain(names?: readonly string[]): Promise<Short> {
+    const { episodes, tries } = this;
+    const own = names ? episodes.having(names) : episodes.lastOnes(NEAR);
+    for (let run = 0; run < HUNTED_RUNS && tries.mayContinue(); run++) {
+      const options = episodes.hunted(own.slice(-1 - (run % 3)), names);
+      const short = options && (await this.asSchedule(independent(options, ++this.huntedRuns)));
+      if (short) return short;
+    }
+    return undefined;
+  }
+
+  /**
+   * Finds the last of the earlier episodes that is needed, and tries it without those before it. A prefix replays exactly,
+   * so it has done the same damage. The failing episode follows it, because that may be what shows the damage.
+   */
+  private async bisected(): Promise<Short> {
+    const { episodes, tries } = this;
+    const showing = episodes.isStandstill ? [] : [episodes.last];
+    let [tooFew, enough] = [0, episodes.last + 1 - showing.length];
+    let best: Short;
+    while (episodes.last >= NEAR && enough - tooFew > 1) {
+      const length = (tooFew + enough) >> 1;
+      const prefix = episodes.played([...episodes.before(length), ...showing]);
+      if (episodes.costMs(prefix) > LONG_SHARE * tries.leftMs()) break;
+      const failing = await this.tried('a shorter prefix', prefix);
+      if (failing) [best, enough] = [failing, length];
+      else tooFew = length;
+    }
+    if (!best || enough === 1) return best;
+    const needed = [enough - 1, ...showing];
+    return (await this.played('the needed episodes alone', needed)) ?? (await this.hunted(needed)) ?? best;
+  }
+
+  private async played(name: string, kept: readonly number[]): Promise<Short> {
+    return this.isPart(kept) ? await this.tried(name, this.episodes.played(kept)) : undefined;
+  }
+
+  private async hunted(kept: readonly number[]): Promise<Short> {
+    const options = this.isPart(kept) ? this.episodes.hunted(kept) : undefined;
+    return options && (await this.asSchedule(options));
+  }
+
+  private isPart(kept: readonly number[]): boolean {
+    return kept.length > 0 && kept.length <= this.episodes.last;
+  }
+
+  private async asSchedule(options: RunOptions): Promise<Short> {
+    const found = await this.tries.firstFailing([options], { each: 1 });
+    return found && (await this.tried('a short hunt', new FailingEpisodes(found).whole, 2));
+  }
+
+  private async tried(name: string, run: ScheduledRun, each = 1): Promise<Short> {
+    const failing = await this.tries.firstFailing([run], { each, timings: closest });
+    return failing && this.tries.fits(failing) ? this.tries.keep(name, failing) : undefined;
+  }
+}

@@ -1,0 +1,140 @@
+import { expect, it } from 'vitest';
+import type { FailingRun } from '../../../../src/campaign/shrink/attempt.js';
+import { FailingEpisodes } from '../../../../src/campaign/shrink/episodes.js';
+import { ShortRuns, type ShortTries } from '../../../../src/campaign/shrink/short-runs.js';
+import { robustStandIn } from '../../../../src/campaign/shrink/shrink-guests.js';
+import { ShrinkTime } from '../../../../src/campaign/shrink/shrink-time.js';
+import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
+
+const SECOND = 1e6;
+const LOST = { rule: 'lost-write', checker: 'linearizability' };
+const STUCK = { rule: 'not-recovered', checker: 'availability' };
+
+/** A run with an episode of ten seconds for each letter, which names its nemesis. Each second of it took 100 ms. */
+function failingWith(letters: string, failure = LOST, servedUntilUs = Number.POSITIVE_INFINITY): FailingRun {
+  const names = [...letters];
+  const timeLimitMs = 10_000 * names.length;
+  const options = runOptions({
+    system: 'raft',
+    seed: 1,
+    nemeses: names.map((name, place) => ({ name, options: { episode: String(place + 1) } })),
+  });
+  const faults = names.map((nemesis, place) => ({
+    fromUs: (10 * place + 2) * SECOND,
+    untilUs: (10 * place + 5) * SECOND,
+    nemesis,
+    fault: { kind: 'kill', nodes: ['n1'] } as const,
+  }));
+  const episodesUs = names.map((_, place) => (10 * place + 1) * SECOND);
+  const leaders = names.map((_, place) => ({ fromUs: 10 * place * SECOND, node: `n${1 + (place % 3)}` }));
+  const atUs = 1000 * timeLimitMs + (failure === STUCK ? 60 : -1) * SECOND;
+  return {
+    options,
+    scheduled: { ...options, nemeses: [], timeLimitMs, lean: true, schedule: { faults } },
+    record: { wallMs: timeLimitMs / 10, durationUs: atUs, virtualTime: true } as RunRecord,
+    failure,
+    isFirst: true,
+    atUs,
+    operations: 0,
+    involved: { invokedUs: [], clients: 0, keys: [], onOtherKeys: [], leaders, episodesUs, servedUntilUs },
+  };
+}
+
+/** "cd" is a schedule of these episodes, and "hunt cd 3" a run of their nemeses with the seed 3. */
+function nameOf({ schedule, nemeses, seed }: RunOptions): string {
+  return schedule
+    ? schedule.faults.map(({ nemesis }) => nemesis).join('')
+    : `hunt ${nemeses.map(({ name }) => name).join('')} ${seed}`;
+}
+
+/** Searches a cluster that fails in the runs whose names match. */
+async function searched(found: FailingRun, fails: RegExp, leftMs = Number.POSITIVE_INFINITY) {
+  const tried: string[] = [];
+  const tries = {
+    async firstFailing([options]: RunOptions[]) {
+      const name = nameOf(options as RunOptions);
+      tried.push(name);
+      // The schedule of a short hunt is named in capitals.
+      return fails.test(name) ? { ...failingWith(name.split(' ')[1]?.toUpperCase() ?? name), options } : undefined;
+    },
+    fits: () => true,
+    keep: (_: string, run: FailingRun) => run,
+    leftMs: () => leftMs,
+    mayContinue: () => true,
+  };
+  const short = await new ShortRuns(new FailingEpisodes(found), tries as ShortTries).first();
+  return { tried, short: short?.options, kept: short && nameOf(short.options) };
+}
+
+it('the first try is the failing episode on a fresh cluster, with its leader as the first one', async () => {
+  const { tried, short } = await searched(failingWith('abcdefgh'), /h/);
+  expect(tried).toEqual(['h']);
+  expect(short).toMatchObject({ timeLimitMs: 9300, schedule: { firstLeader: 'n2', faults: [{ fromUs: 2 * SECOND }] } });
+});
+
+it('the second try has no fault', async () => {
+  expect(await searched(failingWith('abcdefgh'), /^$/)).toMatchObject({ tried: ['h', ''], kept: '' });
+});
+
+it('a cluster that served nobody before its first fault is tried without any at once', async () => {
+  const found = failingWith('abc', STUCK, -10 * SECOND);
+  expect(await searched(found, /.*/)).toMatchObject({ tried: [''], short: { timeLimitMs: 5000 } });
+});
+
+it('a failure whose timing the schedule loses is hunted with the nemeses of its episode', async () => {
+  expect(await searched(failingWith('abcdefgh'), /hunt h|H/)).toMatchObject({
+    tried: ['h', '', 'hunt h 1', 'H'],
+    kept: 'H',
+  });
+});
+
+it('bisection finds the earlier episode that did the damage, which is then tried with the one that shows it', async () => {
+  const { tried, kept } = await searched(failingWith('abcdefghijklmnop'), /^[a-p]*e.*p/);
+  expect(tried.slice(tried.indexOf('mnop') + 1)).toEqual(['abcdefgp', 'abcp', 'abcdep', 'abcdp', 'ep']);
+  expect(kept).toBe('ep');
+});
+
+it('bisection needs no last episode to show a lack of progress', async () => {
+  const { tried, kept } = await searched(failingWith('abcdefgh', STUCK), /^[a-h]*c/);
+  expect(tried.slice(tried.indexOf('efgh') + 1)).toEqual(['abcd', 'ab', 'abc', 'c']);
+  expect(kept).toBe('c');
+});
+
+it('short hunts with other seeds take the place of long tries for which the time is too short', async () => {
+  const { tried, kept } = await searched(failingWith('abcdefgh'), /hunt fgh|FGH/, 10_000);
+  expect(tried.slice(tried.indexOf('efgh') + 1)).toEqual(['hunt h 2', 'hunt gh 3', 'hunt fgh 4', 'FGH']);
+  expect(kept).toBe('FGH');
+});
+
+it('a further hunt has only the nemeses that are named', () => {
+  const episodes = new FailingEpisodes(failingWith('abab'));
+  expect(episodes.hunted(episodes.having(['a']), ['a'])?.nemeses).toEqual([
+    { name: 'a', options: { episode: '1' } },
+    { name: 'a', options: { episode: '2' } },
+  ]);
+});
+
+it('a short run that fails with other timeouts stands in for a smaller one that does not', async () => {
+  const runs = ['abcde', 'abc', 'ab', 'a'].map((letters) => {
+    const run = failingWith(letters);
+    return { ...run, options: run.scheduled, record: { ...run.record, story: ['one step'] } };
+  });
+  const standInIf = async (robust: RegExp) => {
+    const isRobust = async ({ options }: FailingRun) => robust.test(nameOf(options));
+    const run = await robustStandIn(runs[3] as FailingRun, runs, isRobust);
+    return run && nameOf(run.options);
+  };
+  expect(await Promise.all([/a/, /b/, /c/, /e/].map(standInIf))).toEqual([undefined, 'ab', 'abc', undefined]);
+});
+
+it('the tries leave the time to store the best run, and its last phase is played only if it fits', () => {
+  const found = failingWith('abcdefgh');
+  const time = new ShrinkTime(found, () => 20_000);
+  expect(time.triesLeftMs()).toBe(15_000);
+  time.onStep({ wallMs: 2000 });
+  expect(time.triesLeftMs()).toBe(17_500);
+  const allows = (wallMs: number) => time.allowsLastPhase({ ...found.record, wallMs, durationUs: 100 * SECOND });
+  expect([allows(4000), allows(6000)]).toEqual([true, false]);
+  expect(new ShrinkTime(found, () => Number.POSITIVE_INFINITY).leftMs()).toBeLessThanOrEqual(50_000);
+});
