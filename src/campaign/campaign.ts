@@ -20,7 +20,6 @@ import { countKnown, enterKnown } from './ledgers/known-ledger.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
-import { ANY_TIME, outlookOf, type TimeRange } from './outlook.js';
 import { type Pool, type PoolEnvironment, RunPool } from './pool/run-pool.js';
 import { SpotChecks } from './repeats.js';
 import type { RunRequest } from './run-request.js';
@@ -28,6 +27,7 @@ import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run
 import { addTime, Stopwatch } from './stopwatch.js';
 import type { Peek, Strategy, Turn } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
+import { Timekeeper } from './timekeeper.js';
 import { addSigns } from './unusual/tally.js';
 import { WrongInput } from './wrong-input.js';
 
@@ -77,8 +77,6 @@ const LONGEST_WRITE_PAUSE_MS = 60_000;
  */
 const AFTER_INTERRUPT_MS = { grace: 500, abandon: 3000 } as const;
 
-const OUTLOOK_MS = 500;
-
 /** A turn that has begun, and whose results the strategy has not yet been given. */
 interface Begun {
   readonly turn: Turn;
@@ -101,6 +99,7 @@ class Loop {
   private readonly ledger: Ledger;
   private readonly budget: TimeBudget;
   private readonly spotChecks: SpotChecks;
+  private readonly timekeeper: Timekeeper;
   private readonly elapsedMs: () => number;
   /** The turns that have begun and are not yet counted, oldest first. */
   private readonly begun: Begun[] = [];
@@ -114,7 +113,6 @@ class Loop {
   private runsLeft: number;
   private hasViolation = false;
   private dueMs = 0;
-  private outlookDueMs = 0;
 
   constructor(
     private readonly folder: RunFolder,
@@ -133,6 +131,7 @@ class Loop {
     this.budget = budget;
     this.spotChecks = new SpotChecks(budget);
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
+    this.timekeeper = new Timekeeper(record, strategy, budget, environment, () => this.runsLeft);
     this.ledger = record.search
       ? new SearchLedger(folder, record, {
           ...environment,
@@ -270,7 +269,7 @@ class Loop {
     if (this.isEnding()) return false;
     if (!fits()) {
       turn.leaveOut?.();
-      this.strategy.forecast?.end(request, undefined);
+      this.timekeeper.ended(request, undefined);
       return turn.leaveOut !== undefined;
     }
     const begun: Begun = { turn, runs: [], isOver: false, isUnordered: runsServers(traits) };
@@ -293,20 +292,20 @@ class Loop {
     const most = this.runsLeft;
     for (let request: RunRequest | undefined = first; request; ) {
       const { title } = request;
+      const prepared = { ...ledger.prepare(request), excused: caveatsOf(record).counts };
       const onProgress = (progress: Progress): void => {
-        this.tellOutlook();
+        this.timekeeper.advanced(prepared, progress);
         const number = ledger.made() + 1;
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
-      const prepared = { ...ledger.prepare(request), excused: caveatsOf(record).counts };
       const onViolation = (violation: Violation): void => {
         begun.hasNewViolation ||= violation.failures.length > 0;
         this.tell(violation, prepared);
       };
-      this.strategy.forecast?.began(request, this.budget.spentMs());
+      this.timekeeper.began(request);
       const run = await this.withSpotCheck(prepared, { onProgress, onViolation });
-      this.strategy.forecast?.end(request, run.stoppedBy ? undefined : run.wallMs);
+      this.timekeeper.ended(request, run);
       begun.runs.push(run);
       if (run.verdict === 'invalid') onViolation(run);
       request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
@@ -399,7 +398,7 @@ class Loop {
         if (assertions) record.assertions = assertions;
         record.wallMs = this.elapsedMs();
         if (runs.some(({ runId, exampleId }) => runId ?? exampleId) || Date.now() >= this.dueMs) this.write();
-        this.tellOutlook();
+        this.timekeeper.tell();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {
         this.errors.push(error);
@@ -412,22 +411,6 @@ class Loop {
     if (caveats) record.caveats = sumOfCaveats([caveatsOf(record), caveats]);
     // Runs in progress at the same time may each have been stored for the same finding.
     if (exampleId && !storedRunsOf(record).includes(exampleId)) deleteResult(environment.store, exampleId);
-  }
-
-  private tellOutlook(): void {
-    const { budget, environment } = this;
-    if (!environment.onOutlook || Date.now() < this.outlookDueMs) return;
-    this.outlookDueMs = Date.now() + OUTLOOK_MS;
-    environment.onOutlook(outlookOf(budget.spentMs(), budget.capped(this.needed())));
-  }
-
-  /** The time that the campaign would still take without a budget. */
-  private needed(): TimeRange {
-    const { budget, record, strategy, environment } = this;
-    if (environment.failFast || environment.signal.aborted) return ANY_TIME;
-    const isEndless = record.search && environment.runs === undefined && record.exploration?.faults === undefined;
-    if (isEndless) return { ...ANY_TIME, leastMs: Number.POSITIVE_INFINITY };
-    return strategy.forecast?.left(budget.spentMs()) ?? ANY_TIME;
   }
 
   /** Waits until the condition holds. Checks it whenever a turn ends, and every `pollMs`. */

@@ -6,7 +6,7 @@ import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { Progress } from '../run/record/progress.js';
 import type { CampaignInProgress } from './campaign-files.js';
-import type { Outlook } from './outlook.js';
+import type { Estimate, Outlook } from './outlook.js';
 import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary, Violation } from './run-summary.js';
@@ -50,6 +50,8 @@ export interface CampaignEnvironment extends BudgetOptions {
   ) => void;
   /** Reports, about twice a second, how long the campaign will still take. */
   readonly onOutlook?: (outlook: Outlook) => void;
+  /** Called within half a minute if the campaign lasts that long, and again if that estimate turns out wrong. */
+  readonly onEstimate?: (estimate: Estimate) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
   /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */

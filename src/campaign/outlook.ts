@@ -13,6 +13,18 @@ export interface Outlook {
   readonly isSettled: boolean;
 }
 
+/** What a campaign says of its length within its first half minute. */
+export interface Estimate {
+  /** The whole time that it needs, or if it `isEndless`, the time until it can have a verdict. Undefined: not known yet. */
+  readonly neededMs: number | undefined;
+  /** Whether that rests on too few runs, and may be wrong by more than a factor of two. */
+  readonly isRough: boolean;
+  /** Whether only the budget or the user ends it. */
+  readonly isEndless: boolean;
+  /** Infinite without a budget. */
+  readonly budgetMs: number;
+}
+
 /** The middle of a range this wide is wrong by a factor of 1.7 at most. That leaves room for rounding. */
 const WIDEST = 3;
 

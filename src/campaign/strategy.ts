@@ -24,6 +24,8 @@ export interface Strategy {
   readonly runsPerTurn?: number;
   /** Estimates the remaining time. Without it, only a search that lasts until its budget ends tells that time. */
   readonly forecast?: Forecast;
+  /** The episodes that are still to end, beside the runs that the `forecast` knows of. Default: 0. */
+  episodesLeft?(): number;
   /** The real time that measuring the nodes took before the first turn. Default: 0. */
   readonly measuredMs?: number;
 }
@@ -34,6 +36,8 @@ export interface Forecast {
   /** @param wallMs undefined if the run was not made in full */
   end(request: RunRequest, wallMs: number | undefined): void;
   left(nowMs: number): TimeRange;
+  /** The best guess at the time left while {@link left} is too wide. Default: by the speed of the runs so far. */
+  roughly?(nowMs: number): number | undefined;
 }
 
 /** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */
@@ -69,6 +73,8 @@ export interface Rules {
    * @param isWhole whether no shard is missing
    */
   merge?(shards: readonly CampaignRecord[], isWhole: boolean): Partial<CampaignRecord>;
+  /** For a search that lasts until its budget ends: how many more runs or episodes a verdict needs. Default: 0. */
+  lacking?(record: CampaignRecord): number;
   /** An additional file to write into the campaign's folder: its name, and a function that gives its content. */
   readonly file?: { readonly name: string; of(record: CampaignRecord): object };
 }

@@ -20,6 +20,7 @@ import { EXIT, exitCodeOfCampaign, exitCodeOfError } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
 import { CampaignSummary } from './output/campaign-summary.js';
+import { describeEstimate } from './output/describe-estimate.js';
 import { printCampaign, reportLine, shrinkCommand } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
@@ -105,6 +106,7 @@ export async function performCampaign(
           `${search ? `${describeSearch(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${title} · `,
         ),
       onOutlook: view.expect,
+      onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
       onFound({ failures, headline, steps }, { number, title }) {
         for (const failure of failures)
           tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${title}`, headline, steps);

@@ -109,7 +109,7 @@ function bar({ spentMs, leftMs }: Outlook): string {
 }
 
 /** Formats the time left, rounded because it is an estimate: "40 s", "7 min", "2 h 10 min". */
-function describeLeft(ms: number): string {
+export function describeLeft(ms: number): string {
   if (ms < 100_000) return `${ms < 20_000 ? Math.ceil(ms / 1000) : 5 * Math.round(ms / 5000)} s`;
   const minutes = Math.round(ms / 60_000);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

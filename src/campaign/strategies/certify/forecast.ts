@@ -23,6 +23,12 @@ const IDLE_OPERATIONS = 20;
 /** How many simulated runs of a kind an estimate needs, for each thread. The first ones also compile the code. */
 const LEAST_SIMULATED = 4;
 
+/** A simulated varied run takes about this long, and as long as a run with this much work. */
+const VARIED = { usualMs: 200, work: 4_000_000 } as const;
+
+/** How many runs in real time a small machine has at once. */
+const USUAL_WIDTH = 3;
+
 /** The factor by which runs may take more or less time than estimated. */
 const SPREAD = { virtual: 1.3, real: 1.5 } as const;
 
@@ -79,6 +85,34 @@ export class CertificationForecast implements Forecast {
   }
 
   left(nowMs: number): TimeRange {
+    return this.sumOf((runs) => this.timeOf(runs, nowMs));
+  }
+
+  roughly(nowMs: number): number {
+    const { leastMs, mostMs } = this.sumOf((runs) => {
+      const known = this.timeOf(runs, nowMs);
+      return Number.isFinite(known.mostMs) ? known : this.guessAt(runs);
+    });
+    return Math.sqrt(leastMs * mostMs);
+  }
+
+  /** The time of runs of a kind that has too few samples. */
+  private guessAt(runs: readonly [RunRequest, ...RunRequest[]]): TimeRange {
+    const [first] = runs;
+    const work = runs.reduce((sum, run) => sum + this.workOf(run), 0);
+    const meanMs = (kind: string) => {
+      const made = this.made.get(kind) ?? [];
+      const sum = (of: (sample: Sample) => number) => made.reduce((total, sample) => total + of(sample), 0);
+      return made.length > 0 ? sum(({ wallMs = 0 }) => wallMs) / sum((sample) => sample.work) : undefined;
+    };
+    const variedMs = meanMs(kindOf({ ...first, keeps: 'failed' })) ?? VARIED.usualMs;
+    const isReal = paceOf(first) === 'real';
+    const msPerWork = meanMs(kindOf(first)) ?? (isReal ? 1 : isVaried(first) ? variedMs : variedMs / VARIED.work);
+    const ms = (work * msPerWork) / Math.min(runs.length, first.alone ? 1 : isReal ? USUAL_WIDTH : this.jobs);
+    return { leastMs: ms, mostMs: ms };
+  }
+
+  private sumOf(timeOf: (runs: readonly [RunRequest, ...RunRequest[]]) => TimeRange): TimeRange {
     const kinds = new Map<string, RunRequest[]>();
     for (const run of this.planned().filter(({ title }) => !this.ended.has(title))) {
       if (!kinds.get(kindOf(run))?.push(run)) kinds.set(kindOf(run), [run]);
@@ -86,7 +120,7 @@ export class CertificationForecast implements Forecast {
     const leastMs = { virtual: 0, real: 0 };
     let mostMs = 0;
     for (const runs of kinds.values()) {
-      const range = this.timeOf(runs as [RunRequest], nowMs);
+      const range = timeOf(runs as [RunRequest]);
       leastMs[paceOf(runs[0] as RunRequest)] += range.leastMs;
       mostMs += range.mostMs;
     }

@@ -64,14 +64,21 @@ export const HUNT_RULES: Rules = {
       },
     };
   },
+  lacking: (record) => Math.max(0, LEAST_RUNS - playedIn(record).played),
   file: { name: HUNT_FILE, of: huntFileOf },
 };
 
-/** The evidence of a hunt that has finished too few runs to be valid. Undefined if it has finished enough. */
-function tooFewRuns({ search, shard, tally = [], wallMs }: CampaignRecord): CampaignEvidence | undefined {
+/** The finished runs, and the schedules of faults that they played. */
+function playedIn({ search, tally = [] }: CampaignRecord): Record<'finished' | 'played', number> {
   const finished = runsIn(tally, ({ reason }) => reason !== 'cut-off');
+  return { finished, played: finished + (search?.laterSchedules ?? 0) };
+}
+
+/** The evidence of a hunt that has finished too few runs to be valid. Undefined if it has finished enough. */
+function tooFewRuns(record: CampaignRecord): CampaignEvidence | undefined {
+  const { search, shard, wallMs } = record;
+  const { finished, played } = playedIn(record);
   const asked = Math.floor((search?.runLimit ?? Number.POSITIVE_INFINITY) / (shard?.of ?? 1));
-  const played = finished + (search?.laterSchedules ?? 0);
   if (finished >= asked || played >= LEAST_RUNS) return undefined;
   const least = Math.min(asked, LEAST_RUNS);
   const seconds = Math.ceil((MARGIN * least * wallMs) / Math.max(1, played) / 1000);

@@ -96,3 +96,15 @@ it('the time left of a search is that of its budget, unless one run in Docker co
   nowMs = 260_000;
   expect(outlook()).toEqual({ spentMs: 260_000, leftMs: 0, isSettled: false });
 });
+
+it('a certification has a rough estimate before it has made a run of each kind', () => {
+  const planned = [...varied(600), ...inDocker(1, () => 0)];
+  const forecast = new CertificationForecast(() => planned, {}, 2);
+  for (const run of planned.slice(0, 100)) {
+    forecast.began(run, 0);
+    forecast.end(run, 400);
+  }
+  expect(outlookOf(20_000, forecast.left(20_000)).isSettled).toBe(false);
+  // The varied runs take 100 s more on two threads, and the one in Docker about 48 s.
+  expect(forecast.roughly(20_000) / 1000).toSatisfy((seconds: number) => seconds > 100 && seconds < 150);
+});

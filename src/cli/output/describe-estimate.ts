@@ -1,0 +1,32 @@
+import type { Estimate } from '../../campaign/outlook.js';
+import { describeLeft } from './progress.js';
+
+/** An estimate may be too short by this factor, so a budget surely suffices only with that much to spare. */
+const MARGIN = 1.5;
+
+/**
+ * Says how long a campaign will take, and whether its budget suffices.
+ *
+ * @param failFast whether the first violation ends it
+ */
+export function describeEstimate({ neededMs, isRough, isEndless, budgetMs }: Estimate, failFast = false): string {
+  const hasBudget = Number.isFinite(budgetMs);
+  const budget = `the budget of ${budgetMs % 60_000 === 0 ? `${budgetMs / 60_000} min` : `${Math.round(budgetMs / 1000)} s`}`;
+  const unless = failFast ? ', unless it finds a violation' : '';
+  if (neededMs === undefined) {
+    const limit = hasBudget ? ` It ends with ${budget} at the latest.` : '';
+    return `It is not known yet how long this campaign needs.${limit}`;
+  }
+  const time = `${isRough ? 'roughly' : 'about'} ${describeLeft(neededMs)}`;
+  const advice = `Give --budget ${Math.ceil((MARGIN * neededMs) / 60_000)}m, or continue later with --resume.`;
+  if (isEndless) {
+    if (!hasBudget) return `This search goes on until you end it${unless}.`;
+    return neededMs <= budgetMs
+      ? `This search will use ${budget}${unless}. That suffices for a verdict.`
+      : `This search needs ${time} for a verdict, so ${budget} does not suffice. ${advice}`;
+  }
+  const takes = `This campaign needs ${time} in all${unless}.`;
+  if (!hasBudget) return takes;
+  if (neededMs > budgetMs) return `${takes} So ${budget} does not suffice. ${advice}`;
+  return `${takes} So ${budget} ${MARGIN * neededMs > budgetMs ? 'should just suffice' : 'suffices'}.`;
+}
