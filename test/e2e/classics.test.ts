@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/results/store/run-record.js';
-import { BUGS } from '../bench/classics/bugs.js';
+import { BUGS, type ClassicBug } from '../bench/classics/bugs.js';
 import { buildServer, CLASSICS } from '../bench/classics/build.js';
 import { lacksRaftLibraries } from '../support/libraries.js';
 import { lacksSupervisor } from '../support/native.js';
@@ -41,5 +41,26 @@ nightly(describe.skipIf(lacksTools))('the server with classic bugs', () => {
     while (!isSeen(await run(broken, seed))) expect(seed++, 'seeds that showed nothing').toBeLessThan(MOST_SEEDS);
     const { verdict, narrative } = await run(correct, seed);
     expect(verdict, `seed ${seed}: ${narrative.join(' ')}`).toBe('valid');
+  });
+});
+
+nightly(describe.skipIf(lacksTools))('a quick certification of that server', () => {
+  async function certify(bug: ClassicBug | undefined, folder: string) {
+    const flags = ['--bin', await buildServer(bug, folder), '--backend', 'sim', '--seed', '1', '--results', folder];
+    return assay(CLASSICS, ['certify', 'classics', ...flags, '--fail-fast']);
+  }
+
+  it('is valid without a bug, and its certificate can be verified', { timeout: 1_800_000 }, async () => {
+    const folder = temporaryFolder();
+    const { exitCode, stdout, stderr } = await certify(undefined, folder);
+    expect(exitCode, stdout).toBe(0);
+    expect(stdout).toMatch(/The valid runs played \d+ episodes/);
+    expect(stderr).toContain('This campaign needs');
+    expect((await assay(CLASSICS, ['verify', 'latest', '--results', folder])).exitCode).toBe(0);
+  });
+
+  it('is invalid if followers do not sync their logs', { timeout: 1_800_000 }, async () => {
+    const bug = BUGS.find(({ name }) => name === 'log-unsynced');
+    expect((await certify(bug, temporaryFolder())).exitCode).toBe(1);
   });
 });

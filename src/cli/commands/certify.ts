@@ -64,7 +64,7 @@ export function addCertify(program: Command, session: Session): void {
     // Show the system as required in the usage line: it is optional only with `--resume`.
     .usage('[options] <system>')
     .optionsGroup('Runs:')
-    .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))
+    .addOption(choiceFlag('profile', 'how much evidence the certificate needs', PROFILES).default('quick'))
     .option(
       '--backend <names>',
       'sim, docker, process, or several: sim,docker (default: the usable ones; an image or a program mostly gets sim only on request)',
@@ -77,7 +77,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'varied-runs',
-        "number of short runs with random options, clients and faults (default: the profile's)",
+        "number of short runs with random options, clients and faults; for a simulated server, of episodes (default: the profile's)",
         { min: 0, max: 20_000 },
       ),
     )

@@ -11,6 +11,7 @@ import { failureSchema } from './schedule.js';
 import { sightingSchema } from './sightings.js';
 import {
   chosenWorkloadSchema,
+  classicsSchema,
   explorationStateSchema,
   huntStateSchema,
   proofStateSchema,
@@ -167,6 +168,8 @@ export const campaignRunSchema = z.object({
   probeFailed: z.boolean().optional(),
   /** What ended the run early: the user, the budget, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
   stoppedBy: z.enum(['user', 'budget', 'harness']).optional(),
+  /** For a run that gathers evidence of a server in the simulator: the episodes that it played. */
+  episodes: z.number().int().optional(),
   /** False for a varied run in which slow service does not count as a failure. */
   judgesService: z.boolean().optional(),
 });
@@ -226,6 +229,20 @@ export const campaignPlanSchema = z.object({
   faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
   /** Whether `quick` has fewer and lighter long runs. Absent in records of older versions, which resume with all. */
   trimmed: z.boolean().optional(),
+  /**
+   * For a server in the simulator: the evidence that is gathered in episodes, by runs that are not in `runs`. `nemeses`
+   * are the user's own. Absent in records of older versions, which resume with their planned runs.
+   */
+  needs: z
+    .object({
+      backend: z.string(),
+      episodes: z.number().int(),
+      faultsOfEachKind: z.number().int(),
+      episodesOfEachWorkload: z.number().int(),
+      workloads: z.array(z.string()),
+      nemeses: z.array(z.string()),
+    })
+    .optional(),
 });
 
 /** A part of a campaign: the third of eight is `{ index: 3, of: 8 }`. */
@@ -319,6 +336,8 @@ export const campaignRecordSchema = z.object({
     .optional(),
   /** The state of the strategy, from which `--resume` and `assay merge` continue. Records of older versions may have none. */
   plan: campaignPlanSchema.optional(),
+  /** For a plan with `needs`: the classics that no valid or invalid run has played. */
+  classics: classicsSchema.optional(),
   search: searchSchema.optional(),
   hunt: huntStateSchema.optional(),
   exploration: explorationStateSchema.optional(),
@@ -329,8 +348,8 @@ export const campaignRecordSchema = z.object({
   shard: shardSchema.optional(),
   /** What the user gave to limit the campaign. `--resume` keeps it. */
   limits: limitsSchema.optional(),
-  /** The limit of `--budget`, and the titles of the runs for which there was no time. */
-  budget: z.object({ limitMs: z.number(), leftOut: z.array(z.string()) }).optional(),
+  /** The limit of `--budget`, the titles of the runs for which there was no time, and whether episodes had none. */
+  budget: z.object({ limitMs: z.number(), leftOut: z.array(z.string()), isUsedUp: z.boolean().optional() }).optional(),
   /** Absent if all plugins are Assay's own, and in records of older versions. */
   usersPlugins: usersPluginsSchema,
   /** Combinations that cannot be tested, each as a sentence with the reason. */

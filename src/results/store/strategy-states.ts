@@ -60,7 +60,7 @@ export const searchSchema = z.object({
 });
 
 /** The names of the classics that a hunt has not played, and of those among them that its cluster cannot have. */
-const classicsSchema = z.object({
+export const classicsSchema = z.object({
   unplayed: z.array(z.string()),
   impossible: z.array(z.string()),
   /** The run that played the last possible one, and the hunt's real time at its end. */

@@ -58,12 +58,21 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
       ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '')) ||
     // A run that the budget stopped is not required either. It is listed with the runs that were skipped for lack of
     // time.
-    run.stoppedBy === 'budget';
+    run.stoppedBy === 'budget' ||
+    isSpareSample(run);
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
     ...replaced.map((run) => stored(run, 'replaced')),
     ...varied.map((run) => countOf({ ...run, doubt: doubtOfVaried(run), replay: run.doubt?.replay }, 'drawn')),
   ]);
+}
+
+/**
+ * Whether the run was to gather episodes, and was inconclusive for a reason that suggests no bug. The evidence then
+ * comes from other runs.
+ */
+export function isSpareSample({ episodes, doubt }: CampaignRun): boolean {
+  return episodes !== undefined && doubt !== undefined && doubt.reason !== 'node-not-back';
 }
 
 /** Why a listed run is unknown. For records of older versions, which store no doubt, it is inferred from the checks. */

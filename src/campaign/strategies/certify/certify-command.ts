@@ -7,9 +7,15 @@ import { variedRunsOf } from './profiles.js';
 /**
  * The command that repeats the campaign. It omits flags for the values that varied runs draw at random, because a flag
  * would pin the value.
+ *
+ * @param usualRuns the default of `--varied-runs`
  */
-export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'options'>): string {
-  const { drawnLoad = [], plugins = [], profile, onlyWorkload: workload, variedRuns = variedRunsOf(options) } = options;
+export function certifyCommand(
+  options: CertifyOptions,
+  system?: Pick<System, 'options'>,
+  usualRuns = variedRunsOf(options),
+): string {
+  const { drawnLoad = [], plugins = [], profile, onlyWorkload: workload, variedRuns = usualRuns } = options;
   const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>
     isGiven ? [[ownFlagName(name, system), String(value)]] : [];
   return commandLine('certify', options, [
@@ -18,7 +24,7 @@ export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'o
     ...flag(options.nodes !== undefined, 'nodes', options.nodes),
     ...flag(workload !== undefined, 'workload', workload && withOptions(workload.name, workload.options)),
     ...flag(plugins.length > 0, 'plugins', plugins.join(',')),
-    ...flag(variedRuns !== variedRunsOf(options), 'varied-runs', variedRuns),
+    ...flag(variedRuns !== usualRuns, 'varied-runs', variedRuns),
     ...flag(!drawnLoad.includes('concurrency'), 'concurrency', options.concurrency),
     ...flag(!drawnLoad.includes('rate'), 'rate', options.rate),
     ...flag(!drawnLoad.includes('recoveryMs'), 'recovery', `${options.recoveryMs}ms`),

@@ -10,12 +10,15 @@ import { isOfShard } from '../../campaign.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isRepeatedByResume, type RunSummary } from '../../run-summary.js';
-import { oneRun, type Strategy, type Turn } from '../../strategy.js';
+import { oneRun, type Peek, type Strategy, type Turn } from '../../strategy.js';
+import type { TimeBudget } from '../../time-budget.js';
 import { reachOf, sumOfReaches } from './campaign-coverage.js';
 import type { CampaignStep } from './campaign-step.js';
 import { CERTIFICATION } from './conclude-campaign.js';
 import { CertificationForecast } from './forecast.js';
+import { EpisodeGathering } from './gather-episodes.js';
 import { nextForEvidence } from './more-evidence.js';
+import { isMet, lackOf } from './needs.js';
 import { isVaried, type PlannedCampaign } from './plan-campaign.js';
 import { VARIED_RUNS } from './profiles.js';
 import { MEETINGS, restartsTooSlowly } from './server-runs.js';
@@ -30,12 +33,14 @@ export class CertifyStrategy implements Strategy {
   private hasMeasured = false;
   /** Whether a run on servers is in progress in the background. */
   private isOnServers = false;
+  private readonly gathering: EpisodeGathering | undefined;
   readonly forecast: CertificationForecast;
+  readonly ahead: number;
 
   constructor(
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
-    private readonly environment: Pick<CampaignEnvironment, 'store' | 'budgetMs' | 'jobs' | 'failFast'>,
+    private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
   ) {
     const { budgetMs } = environment;
     this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
@@ -51,15 +56,28 @@ export class CertifyStrategy implements Strategy {
       return paced.steps;
     };
     this.forecast = new CertificationForecast(pacedSteps, record, environment.jobs ?? 1);
+    this.gathering = planned.needs && new EpisodeGathering(record, planned.needs, planned, environment);
+    this.ahead = this.gathering?.ahead ?? Number.POSITIVE_INFINITY;
+  }
+
+  episodesLeft(): number {
+    return this.gathering?.episodesLeft() ?? 0;
   }
 
   isComplete(): boolean {
     const made = titlesMade(this.record);
     const isOpen = this.record.runs.some(isRepeatedByResume) || this.steps.some(({ title }) => !made.has(title));
-    return !isOpen && this.forEvidence(true).next().done === true;
+    const { needs } = this.planned;
+    if (needs && !isMet(lackOf(needs, this.record)) && this.record.verdict !== 'invalid') return false;
+    return !isOpen && (!needs || this.record.finished) && this.forEvidence(true).next().done === true;
   }
 
-  *turns(): Generator<Turn | 'wait'> {
+  async *turns(peek: Peek): AsyncGenerator<Turn | 'wait'> {
+    if (this.gathering) yield* this.gathering.turns(peek);
+    yield* this.plannedTurns();
+  }
+
+  private *plannedTurns(): Generator<Turn | 'wait'> {
     const { record, steps } = this;
     const made = titlesMade(record);
     const noTime = record.budget?.leftOut;

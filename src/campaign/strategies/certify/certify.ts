@@ -29,7 +29,7 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
   requireJobs(environment);
   const planned = await planCampaign(given, environment.catalogue, undefined, environment);
   const { options, steps, command, words, usersPlugins, catalogue } = planned;
-  if (shard && shard.of > steps.length) {
+  if (shard && shard.of > steps.length && !planned.needs) {
     throw new AssayError(
       'bad-argument',
       `the campaign has ${steps.length} runs, too few for ${shard.of} shards`,
@@ -101,12 +101,12 @@ function fixedPartOf({ runs, faults }: CampaignPlan): string {
 }
 
 /** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */
-function planOf({ options, steps, faults, trimmed }: PlannedCampaign): CampaignPlan {
+function planOf({ options, steps, faults, trimmed, needs }: PlannedCampaign): CampaignPlan {
   const runs = steps.map((step) => ({
     ...cellOf(step.options, step.title),
     ...(isVaried(step) && { varied: true }),
     // Use the label, not the calibrated nemeses: each shard calibrates separately, but all must have the same plan.
     ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
   }));
-  return campaignPlanSchema.parse({ options, runs, faults, ...(trimmed && { trimmed }) });
+  return campaignPlanSchema.parse({ options, runs, faults, ...(trimmed && { trimmed }), ...(needs && { needs }) });
 }

@@ -12,8 +12,10 @@ import { isOfShard } from '../../campaign.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
+import { mergeClassics } from '../hunt/classics-first.js';
 import { sumOfReaches } from './campaign-coverage.js';
 import { describeReplaced } from './more-evidence.js';
+import { judgeNeeds } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
 import { describeVariedRuns } from './varied-runs.js';
@@ -28,15 +30,16 @@ export const CERTIFICATION: Rules = {
     const made = titlesMade(record, isInterrupted);
     const own = plan?.runs.filter((_, index) => isOfShard(index, shard)) ?? [];
     const noTime = new Set(budget?.leftOut);
-    const finished = own.every(({ title }) => made.has(title) || noTime.has(title));
-    const progress = { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
-    if (!finished || shard || !plan?.runs.length) return { finished, progress };
-    const evidence = judgeTogether(
-      plan,
-      runs.filter((run) => !isInterrupted(run)),
-      reach,
-      budget,
-    );
+    const needs = plan?.needs;
+    const finished = own.every(({ title }) => made.has(title) || noTime.has(title)) && (!needs || record.finished);
+    // How many runs the episodes will take is not known beforehand.
+    const progress = needs ? undefined : { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
+    if (!finished || shard || !(needs || plan?.runs.length) || !plan) return { finished, progress };
+    const gathered = needs && judgeNeeds(needs, record);
+    if (gathered?.verdict === 'unknown') return { finished, evidence: gathered };
+    const judged = runs.filter((run) => !isInterrupted(run));
+    const evidence = judgeTogether(plan, judged, reach, budget);
+    if (gathered) evidence.summary = `${gathered.summary} ${evidence.summary}`;
     const drawn = varied.filter(({ title, options }) => title !== calibrationTitle(options.backend));
     if (drawn.length > 0) evidence.summary += ` ${describeVariedRuns(drawn)}`;
     if (replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
@@ -45,9 +48,18 @@ export const CERTIFICATION: Rules = {
   merge(shards) {
     const budgets = shards.flatMap(({ budget }) => budget ?? []);
     const limitMs = Math.max(...budgets.map((budget) => budget.limitMs));
+    const classics = mergeClassics(shards);
     return {
+      ...(classics && { classics }),
       reach: sumOfReaches(shards.map(({ reach }) => reach)),
-      budget: budgets.length > 0 ? { limitMs, leftOut: budgets.flatMap(({ leftOut }) => leftOut) } : undefined,
+      budget:
+        budgets.length > 0
+          ? {
+              limitMs,
+              leftOut: budgets.flatMap(({ leftOut }) => leftOut),
+              ...(budgets.some(({ isUsedUp }) => isUsedUp) && { isUsedUp: true }),
+            }
+          : undefined,
     };
   },
 };

@@ -5,12 +5,12 @@ import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { mayRepeat } from '../../../results/verdict/doubt.js';
-import { doubtOfListed } from '../../../results/verdict/tally.js';
-import { type Catalogue, find, traitsOf } from '../../../run/catalogue/catalogue.js';
-import { kindChoices } from '../../../run/plan/unsupported-faults.js';
+import { doubtOfListed, isSpareSample } from '../../../results/verdict/tally.js';
+import { type Catalogue, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { withOptions } from '../../../run/record/replay-command.js';
 import { paceOf } from '../../calibration/pace.js';
 import type { CampaignStep } from './campaign-step.js';
+import { nemesisFor } from './fault-scripts.js';
 import { hardlyTested } from './operations-under-faults.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { longRounds, timeForRounds } from './server-runs.js';
@@ -34,7 +34,7 @@ export function nextForEvidence(
 ): CampaignStep | undefined {
   const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
   const wasUnlucky = (run: CampaignRun) => mayRepeat(doubtOfListed(run), traitsOf(run.backend, catalogue));
-  const open = runs.filter(({ verdict }) => verdict !== 'valid');
+  const open = runs.filter((run) => run.verdict !== 'valid' && !isSpareSample(run));
   if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
   const extras = (backend: string, kind: FaultKind) =>
     traitsOf(backend, catalogue).virtualTime ? [] : runsWithOnly(kind, backend, steps, catalogue, calibration);
@@ -68,24 +68,19 @@ function runsWithOnly(
   calibration: Calibration | undefined,
 ): CampaignStep[] {
   const planned = steps.map(({ options }) => options).filter((options) => options.backend === backend);
-  const choices = [...new Set(planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name)))].flatMap((name) => {
-    const nemesis = find('nemesis', name, catalogue.nemeses);
-    return [{}, ...kindChoices(nemesis).map((choice) => ({ kind: choice }))].map((options) => ({
-      spec: { name, options },
-      kinds: nemesis.needs(nemesis.options.parse(options)),
-    }));
-  });
-  const [best] = choices
-    .filter(({ kinds }) => kinds.includes(kind))
-    .sort((left, right) => left.kinds.length - right.kinds.length);
+  const best = nemesisFor(
+    kind,
+    planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name)),
+    catalogue,
+  );
   const [like] = planned.toSorted((left, right) => left.rate - right.rate);
   if (best === undefined || like === undefined) return [];
   const { tempo } = paceOf(calibration ?? {});
   const isPaced = steps.some(({ paced, options }) => paced && options.backend === backend);
-  const nemesis = isPaced ? { ...best.spec, options: { ...best.spec.options, ...longRounds(tempo) } } : best.spec;
+  const nemesis = isPaced ? { ...best, options: { ...best.options, ...longRounds(tempo) } } : best;
   const timeLimitMs = isPaced ? timeForRounds(tempo, SERVER_EFFORTS.quick.timeLimitMs) : like.timeLimitMs;
   return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
-    const title = `${like.workload} × ${withOptions(best.spec.name, best.spec.options)} (${backend}, added run ${repetition + 1})`;
+    const title = `${like.workload} × ${withOptions(best.name, best.options)} (${backend}, added run ${repetition + 1})`;
     const options: RunOptions = { ...like, nemeses: [nemesis], timeLimitMs, seed: hash32(title, like.seed) };
     return { title, repetition, options, keeps: 'always', alone: true };
   });

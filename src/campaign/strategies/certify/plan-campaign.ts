@@ -7,7 +7,15 @@ import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { CampaignPlan } from '../../../results/store/campaign-record.js';
 import type { UsersPlugin } from '../../../results/store/users-plugins.js';
-import { type Catalogue, find, findSystem, findWorkload, namesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import {
+  type Catalogue,
+  find,
+  findSystem,
+  findWorkload,
+  isBuiltInNemesis,
+  namesOf,
+  traitsOf,
+} from '../../../run/catalogue/catalogue.js';
 import { usersPluginsAmong } from '../../../run/catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../../../run/catalogue/parse-options.js';
 import { needsClients } from '../../../run/commands/refusals.js';
@@ -18,20 +26,24 @@ import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCommands } from '../../drawing/cluster-kinds.js';
 import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
 import type { RunRequest } from '../../run-request.js';
+import { hasCostlyStart } from '../hunt/clusters/simulated-servers.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import type { CertifyOptions } from './options.js';
-import { variedRunsOf, varyingBackend } from './profiles.js';
-import { matrixOf, type PlannedRun } from './run-matrix.js';
+import { EPISODE_NEEDS, variedRunsOf, varyingBackend } from './profiles.js';
+import { matrixOf, type PlannedRun, type RunMatrix } from './run-matrix.js';
 import { olderRunsOf, serverSteps, simulatedSteps, steadySteps } from './server-steps.js';
-import { isTrimmed, trim } from './trim-quick.js';
+import { atRate, isTrimmed, trim } from './trim-quick.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
 export function isVaried({ keeps }: RunRequest): boolean {
   return keeps === 'failed';
 }
+
+/** Operations a second in the few long runs of a server in the simulator, where each operation is costly. */
+const RATE_BESIDE_EPISODES = 10;
 
 export interface PlannedCampaign {
   /** The options as the command line takes them. */
@@ -45,6 +57,7 @@ export interface PlannedCampaign {
   readonly steps: readonly CampaignStep[];
   readonly faults: CampaignPlan['faults'];
   readonly trimmed: boolean;
+  readonly needs: CampaignPlan['needs'];
   /** What is not tested, each with the reason. */
   readonly leftOut: readonly string[];
 }
@@ -64,7 +77,9 @@ export async function planCampaign(
 ): Promise<PlannedCampaign> {
   const system = findSystem(given, all);
   if (hasCommands({ ...given, workload: given.onlyWorkload }, all)) throw needsClients('certify', system.name);
-  const { variedRuns = variedRunsOf(given) } = given;
+  const gatheredIn = earlier ? earlier.needs?.backend : await backendWithEpisodes(given, all);
+  const usualRuns = gatheredIn === undefined ? variedRunsOf(given) : EPISODE_NEEDS[given.profile].episodes;
+  const { variedRuns = usualRuns } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
     throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Give a whole number, or 0 for none.');
   }
@@ -76,6 +91,7 @@ export async function planCampaign(
   const nodes = options.nodes ?? system.defaultNodes;
   const steps: CampaignStep[] = [];
   const faults: CampaignPlan['faults'] = [];
+  let needs: CampaignPlan['needs'];
   for (const name of options.backends) {
     const backend = find('backend', name, catalogue.backends);
     const traits = traitsOf(name, catalogue);
@@ -92,23 +108,27 @@ export async function planCampaign(
     const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
     const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
     const place = { system, abilities: wanted, catalogue, chosen };
-    const whole =
-      runsServers(traits) && !older
-        ? serverSteps(options, name, place)
-        : [...(older ?? matrix.runs).map(stepOf), ...simulatedSteps(options, name, place, earlier)];
-    whole.push(...steadySteps(options, name, { ...place, systemOptions }, earlier));
+    const gathers = name === gatheredIn;
+    if (gathers) needs = earlier?.needs ?? needsOf(options, name, matrix, catalogue);
+    const onServers = runsServers(traits) && !older;
+    const ofMatrix = onServers ? serverSteps(options, name, place) : (older ?? matrix.runs).map(stepOf);
+    const special = [
+      ...(onServers ? [] : simulatedSteps(options, name, place, earlier)),
+      ...steadySteps(options, name, { ...place, systemOptions }, earlier),
+    ];
+    const whole = [...ofMatrix, ...special];
     const { steps: own, leftOut: dropped } = trimmed ? trim(whole, options, place) : { steps: whole, leftOut: [] };
     leftOut.push(...dropped);
-    for (const step of own.filter(wasPlanned)) {
-      validateRunOptions(system, systemOptions, step.options, traits);
-      steps.push(step);
-    }
-    const first = steps.find((step) => step.options.backend === name);
+    const planned = gathers ? own : own.filter(wasPlanned);
+    for (const step of planned) validateRunOptions(system, systemOptions, step.options, traits);
+    // Episodes take the place of the matrix and of the varied runs.
+    steps.push(...(gathers ? special.map((step) => atRate(RATE_BESIDE_EPISODES, step, options)) : planned));
+    const [first] = planned;
     const varies = first !== undefined && name === varyingBackend(options.backends);
     // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
     // failed.
     if (first && (varies || chosen)) await planRun(first.options, catalogue);
-    if (varies) {
+    if (varies && !gathers) {
       const varied = await planVariedRuns(options, name, system, catalogue, measuring);
       const titles = earlier && new Set(earlier.runs.map(({ title }) => title));
       steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
@@ -129,13 +149,33 @@ export async function planCampaign(
   // The promise needs evidence, even if no backend can give any.
   if (mostFaulty && faults.every(({ kinds }) => !kinds.includes('byzantine'))) faults[0]?.kinds.push('byzantine');
   const used = steps.map((step) => namesOf(step.options));
-  const workloads = used.flatMap((names) => names.workloads);
-  const nemeses = used.flatMap((names) => names.nemeses);
+  const workloads = [...used.flatMap((names) => names.workloads), ...(needs?.workloads ?? [])];
+  const nemeses = [...used.flatMap((names) => names.nemeses), ...(needs?.nemeses ?? [])];
   const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
-  const command = certifyCommand({ ...options, plugins: named }, system);
+  const command = certifyCommand({ ...options, plugins: named }, system, usualRuns);
   const words = wordsOf(system, systemOptions);
-  return { options, command, words, catalogue, usersPlugins, steps, faults, trimmed, leftOut };
+  return { options, command, words, catalogue, usersPlugins, steps, faults, trimmed, needs, leftOut };
+}
+
+/** The backend in which the system is a server whose runs play episodes. Undefined if there is none. */
+async function backendWithEpisodes(options: CertifyOptions, catalogue: Catalogue): Promise<string | undefined> {
+  const backend = options.backends.find((name) => traitsOf(name, catalogue).virtualTime);
+  if (backend === undefined || (await find('backend', backend, catalogue.backends).unavailable())) return undefined;
+  return (await hasCostlyStart({ ...options, backend }, catalogue)) ? backend : undefined;
+}
+
+/** What the profile needs of the workloads and nemeses that a matrix of runs would have. */
+function needsOf(
+  { profile, variedRuns }: CertifyOptions & { readonly variedRuns: number },
+  backend: string,
+  { runs }: RunMatrix,
+  catalogue: Catalogue,
+): CampaignPlan['needs'] {
+  const workloads = [...new Set(runs.map(({ workload }) => workload))];
+  const names = new Set(runs.flatMap((run) => run.nemeses.map(({ name }) => name)));
+  const nemeses = [...names].filter((name) => !isBuiltInNemesis(name, catalogue));
+  return { backend, ...EPISODE_NEEDS[profile], episodes: variedRuns, workloads, nemeses };
 }
 
 /** Filters `kinds` to those that some step may inject. Evidence is required only for these. */

@@ -49,6 +49,15 @@ export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
   thorough: { timeLimitMs: 120_000, seeds: 2, eachNemesis: true, everyWorkload: true },
 };
 
+/** The evidence that each profile needs of a server in the simulator, beside each classic that the server allows. */
+export const EPISODE_NEEDS: Readonly<
+  Record<ProfileName, Record<'episodes' | 'faultsOfEachKind' | 'episodesOfEachWorkload', number>>
+> = {
+  quick: { episodes: 80, faultsOfEachKind: 1, episodesOfEachWorkload: 1 },
+  standard: { episodes: 500, faultsOfEachKind: 5, episodesOfEachWorkload: 4 },
+  thorough: { episodes: 3000, faultsOfEachKind: 20, episodesOfEachWorkload: 8 },
+};
+
 /** Number of short simulated runs with drawn options, clients and faults. */
 export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
 

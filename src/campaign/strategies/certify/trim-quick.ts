@@ -32,7 +32,7 @@ export function trim(
   const main = steps[0]?.options.workload;
   const leftOut = new Set<string>();
   const trimmed = steps.flatMap((step): CampaignStep[] => {
-    const { backend, workload, rate } = step.options;
+    const { backend, workload } = step.options;
     if (!isBuiltIn(step, catalogue)) return [step];
     if (!traitsOf(backend, catalogue).virtualTime) {
       if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(options, place)) return [step];
@@ -41,10 +41,15 @@ export function trim(
     }
     // The last run of a workload has all nemeses.
     if (workload !== main && step !== steps.findLast((each) => each.options.workload === workload)) return [];
-    if (!options.drawnLoad?.includes('rate')) return [step];
-    return [{ ...step, options: { ...step.options, rate: Math.min(rate, RATE) } }];
+    return [atRate(RATE, step, options)];
   });
   return { steps: trimmed, leftOut: [...leftOut] };
+}
+
+/** The step with at most this rate, unless the user chose one. */
+export function atRate(rate: number, step: CampaignStep, { drawnLoad }: CertifyOptions): CampaignStep {
+  if (!drawnLoad?.includes('rate')) return step;
+  return { ...step, options: { ...step.options, rate: Math.min(step.options.rate, rate) } };
 }
 
 function isBuiltIn({ options }: CampaignStep, { workloads, nemeses }: Catalogue): boolean {

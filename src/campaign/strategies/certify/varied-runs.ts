@@ -47,18 +47,14 @@ export async function planVariedRuns(
   if (isUsers || (!workload && workloadsFor(system, catalogue).length === 0)) {
     return { steps: [], leftOut: ["varied runs (they need one of Assay's own workloads)"] };
   }
-  const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
+  const { systemOptions } = options;
   const isVariable = variesOptions(system) === true;
   const traits = traitsOf(backend, all);
   // For child processes and guests, faults and load are scaled to the measured timing.
   const adapts = mostlyWaits(traits) || areGuests(system, traits);
   const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
   const drawer = new RunDrawer({ system: system.name, systemOptions, backend, nodes, workload }, catalogue);
-  const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
-  // Pass on the check budget only if the user changed it. The default is meant for long runs: with it, one short
-  // history that no checker can decide would cost a minute.
-  if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
-  for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
+  const chosen = { ...(!isVariable && { systemOptions }), ...loadChosenIn(options) };
 
   const draw = async (title: string, schedule: DirectedSchedule | undefined): Promise<CampaignStep | undefined> => {
     for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
@@ -105,8 +101,19 @@ export async function planVariedRuns(
   return { steps, leftOut };
 }
 
+/** The options of the clients and checks that the user chose, and that drawn runs keep. */
+export function loadChosenIn(options: CertifyOptions): Partial<RunOptions> {
+  const { checkBudgetMs, drawnLoad = [] } = options;
+  const chosen: Partial<RunOptions> = {};
+  // Pass on the check budget only if the user changed it. The default is meant for long runs: with it, one short
+  // history that no checker can decide would cost a minute.
+  if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
+  for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
+  return chosen;
+}
+
 /** Whether the user asks for more load or shorter timeouts than the drawn options and faults were meant for. */
-function isHarder(run: RunOptions, drawn: RunOptions): boolean {
+export function isHarder(run: RunOptions, drawn: RunOptions): boolean {
   return (
     run.rate > drawn.rate ||
     run.concurrency > drawn.concurrency ||

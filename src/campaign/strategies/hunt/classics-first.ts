@@ -11,7 +11,7 @@ export function unplayedClassics(hasTwins = false): ClassicsState {
 }
 
 /** The classics that no shard has played. */
-export function mergeClassics(shards: readonly HuntState[]): ClassicsState | undefined {
+export function mergeClassics(shards: readonly Pick<HuntState, 'classics'>[]): ClassicsState | undefined {
   const states = shards.flatMap(({ classics }) => classics ?? []);
   const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
   const impossible = [...new Set(states.flatMap((state) => state.impossible))];

@@ -1,0 +1,81 @@
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, find } from '../../../run/catalogue/catalogue.js';
+import { kindChoices } from '../../../run/plan/unsupported-faults.js';
+import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL } from '../../drawing/classics.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { twice } from '../../drawing/schedules/notation.js';
+import type { Lack } from './needs.js';
+
+type NemesisSpec = RunOptions['nemeses'][number];
+
+/** A run whose episodes are chosen, and not drawn. */
+export interface Script {
+  /** What the run is for. */
+  readonly label: string;
+  /** One for each episode. */
+  readonly classics: readonly Classic[];
+}
+
+/** Two such faults last for somewhat more operations than each kind needs. */
+const PACE = { lastsMs: [550, 600], pausesMs: [50, 100] } as const;
+
+/** What each workload meets at least: a change of leader, and restarts. */
+const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
+
+/** The runs that give what the evidence lacks, apart from its number of episodes. */
+export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: number): Promise<Script[]> {
+  const { catalogue } = drawer.target;
+  const possible = await drawer.possibleClassics();
+  const specs = [
+    ...lack.kinds.flatMap((kind) => nemesisFor(kind, catalogue.nemeses.keys(), catalogue) ?? []),
+    ...lack.nemeses.map((name) => ({ name, options: {} })),
+  ];
+  const faults = [
+    ...possible.filter(({ name }) => lack.classics.includes(name)),
+    ...new Map(
+      specs.map((spec) => episodeWith(spec, drawer.target.plain(0).nodes >= 3)).map((each) => [each.name, each]),
+    ).values(),
+  ];
+  const runs = Math.ceil(faults.length / mostEpisodes);
+  const usual = possible.filter(({ name }) => OF_A_WORKLOAD.some((each) => each.name === name));
+  return [
+    ...Array.from({ length: runs }, (_, run) => ({
+      label: 'each kind of fault',
+      classics: faults.filter((_, place) => place % runs === run),
+    })),
+    ...lack.workloads.map((name) => ({
+      label: `workload ${name}`,
+      classics: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({ ...each, prefers: name })),
+    })),
+  ];
+}
+
+/** About how many episodes the scripts for this lack have. */
+export function episodesFor({ classics, kinds, nemeses, workloads }: Lack): number {
+  return Math.max(classics.length, kinds.length) + nemeses.length + OF_A_WORKLOAD.length * workloads.length;
+}
+
+/** Of these nemeses, the one that injects this kind of fault and the fewest others, with the options for that. */
+export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: Catalogue): NemesisSpec | undefined {
+  const choices = [...new Set(names)].flatMap((name) => {
+    const nemesis = find('nemesis', name, catalogue.nemeses);
+    return [{}, ...kindChoices(nemesis).map((choice) => ({ kind: choice }))].map((options) => ({
+      spec: { name, options },
+      kinds: nemesis.needs(nemesis.options.parse(options)),
+    }));
+  });
+  const injecting = choices.filter(({ kinds }) => kinds.includes(kind));
+  return injecting.sort((left, right) => left.kinds.length - right.kinds.length)[0]?.spec;
+}
+
+/**
+ * An episode that has only this nemesis, in the form in which the classics are played.
+ *
+ * @param canServe whether the cluster can serve under a fault. Each fault then lasts until it has done so.
+ */
+function episodeWith({ name, options }: NemesisSpec, canServe: boolean): Classic {
+  const waits = { after: 'calm', ...(canServe && { until: 'served' }) };
+  const schedules = [twice([{ name, options: { ...(options as Record<string, string>), ...waits }, ...PACE }])];
+  return { name: [name, ...Object.values(options)].join(' '), kinds: [], needs: [], schedules, ofServers: {} };
+}

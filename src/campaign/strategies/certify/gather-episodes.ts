@@ -1,0 +1,245 @@
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { episodeOf, episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { RunDrawer } from '../../drawing/draw-run.js';
+import type { RunRequest } from '../../run-request.js';
+import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
+import { oneRun, type Peek, type Turn } from '../../strategy.js';
+import { unplayedClassics } from '../hunt/classics-first.js';
+import type { Hunt, HuntedCluster } from '../hunt/clusters/hunted-cluster.js';
+import { simulatedServers } from '../hunt/clusters/simulated-servers.js';
+import { ofFewRuns } from '../hunt/horizon.js';
+import { huntStrategy } from '../hunt/hunt-strategy.js';
+import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
+import { isMet, lackOf, type Needs } from './needs.js';
+import type { CertifyOptions } from './options.js';
+import type { PlannedCampaign } from './plan-campaign.js';
+import { isHarder, loadChosenIn } from './varied-runs.js';
+
+type Turns = AsyncGenerator<Turn | 'wait'>;
+
+/** The most episodes in a run. Short runs try more clusters and options, and lose little if one is inconclusive. */
+const EPISODES_IN_A_RUN = 8;
+
+/** How often the evidence that is still missing at the end gets runs of its own. */
+const MOST_TRIES = 3;
+
+/** A campaign gives up once it has this many inconclusive runs, and more of those than of others. */
+const MOST_UNKNOWN = 5;
+
+/** What an episode usually costs, compared with a chosen one. The first run has little load, and drawn ones have more nodes. */
+const COSTS = { first: 0.6, chosen: 1, drawn: 1.5 } as const;
+
+/**
+ * Gathers the evidence that a profile needs of a server in the simulator. Breadth comes first: the opening of a hunt,
+ * which plays each classic once, and then an episode for each kind of fault and each workload that it has not had. The
+ * hunt's further runs give the remaining episodes.
+ */
+export class EpisodeGathering {
+  /** The episodes that each run in progress is to play, by its title. */
+  private readonly running = new Map<string, number>();
+  private readonly ended = { unknown: 0, others: 0 };
+  private isOver = false;
+  private hasBreadth = false;
+  /** The episodes of the runs that have begun, and the sum of their {@link COSTS}. */
+  private readonly begun = { episodes: 0, cost: 0 };
+  private readonly hunt: Hunt;
+  private readonly options: CertifyOptions;
+  readonly ahead: number;
+
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly needs: Needs,
+    { options, catalogue }: PlannedCampaign,
+    environment: Hunt['environment'],
+  ) {
+    const { system, systemOptions, nodes, onlyWorkload: workload, seed, calibration, startTimeoutMs } = options;
+    const quarry = { system, systemOptions, nodes, workload, backend: needs.backend };
+    const drawer = new RunDrawer({ ...quarry, episodes: true }, catalogue);
+    const shards = record.shard?.of ?? 1;
+    const state = { lastRun: 0, reached: [], leads: [] };
+    this.options = options;
+    this.hunt = { options: { ...quarry, seed, calibration, startTimeoutMs }, environment, drawer, state, shards };
+    this.ahead = ofFewRuns(shards).ahead;
+  }
+
+  async *turns(peek: Peek): Turns {
+    const { record, needs, hunt } = this;
+    this.forgetUnfinished();
+    record.classics ??= unplayedClassics((await (await hunt.drawer.possible()).treason()) === 'twins');
+    hunt.state.classics = record.classics;
+    const cluster = await simulatedServers(hunt);
+    const runs = this.huntedRuns(cluster, peek);
+    for (let number = await this.openingOf(cluster); number > 0 && !this.hasEnded(); number--) yield* runs.next();
+    yield 'wait';
+    if (!this.hasEnded() && (await cluster.measure?.(peek))) yield* this.scripted();
+    this.hasBreadth = true;
+    while (!this.hasEnded()) {
+      if (this.episodesToBegin() <= 0) yield 'wait';
+      if (this.episodesToBegin() <= 0) break;
+      yield* runs.next();
+    }
+    const hasViolation = () => record.runs.some(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
+    for (let tries = 0; tries < MOST_TRIES && !this.hasEnded() && !hasViolation(); tries++) {
+      yield* this.scripted();
+      yield 'wait';
+    }
+    yield 'wait';
+    if (record.budget && !hunt.environment.budget.hasTime() && !isMet(lackOf(needs, record)))
+      record.budget.isUsedUp = true;
+    this.isOver = true;
+  }
+
+  /** How many episodes like those so far would take as long as the remaining ones, as far as that can be foreseen. */
+  episodesLeft(): number {
+    if (this.isOver) return 0;
+    const chosen = this.hasBreadth ? 0 : episodesFor(lackOf(this.needs, this.record));
+    const drawn = Math.max(0, this.episodesToBegin() - chosen);
+    const usualCost = this.begun.cost / this.begun.episodes || 1;
+    return this.inProgress() + (chosen * COSTS.chosen + drawn * COSTS.drawn) / usualCost;
+  }
+
+  private inProgress(): number {
+    return [...this.running.values()].reduce((sum, episodes) => sum + episodes, 0);
+  }
+
+  /** A run with a violation counts in full, or a server that always fails would never be done. */
+  private episodesToBegin(): number {
+    const { record, needs } = this;
+    const failed = record.runs.filter((run) => run.episodes !== undefined && run.verdict === 'invalid' && !run.isKnown);
+    return lackOf(needs, record).episodes - this.inProgress() - EPISODES_IN_A_RUN * failed.length;
+  }
+
+  private hasEnded(): boolean {
+    const { unknown, others } = this.ended;
+    return this.isOver || (unknown >= MOST_UNKNOWN && unknown > others);
+  }
+
+  /** A resumed campaign makes new runs in place of those that ended early. */
+  private forgetUnfinished(): void {
+    const { record } = this;
+    const unfinished = record.runs.filter((run) => run.episodes !== undefined && isRepeatedByResume(run));
+    const failed = unfinished.filter((run) => !isInterrupted(run));
+    if (failed.length > 0) record.replaced = [...(record.replaced ?? []), ...failed];
+    record.runs = record.runs.filter((run) => !unfinished.includes(run));
+  }
+
+  /** The number of the hunt's runs after which each classic has had its turn. */
+  private async openingOf(cluster: HuntedCluster): Promise<number> {
+    const possible = await this.hunt.drawer.possibleClassics();
+    const numbers = Array.from({ length: 2 * possible.length }, (_, index) => index + 1);
+    const firstOf = (classic: (typeof possible)[number]) =>
+      numbers.find((number) => cluster.classicsOf?.(number, [classic]).length) ?? 1;
+    return Math.max(1, ...possible.map(firstOf));
+  }
+
+  /** Takes the hunt's turns one at a time, and passes over those that an earlier part of the campaign has made. */
+  private huntedRuns(cluster: HuntedCluster, peek: Peek): { next(): Turns } {
+    const { record, needs, hunt } = this;
+    const turns = huntStrategy(hunt, cluster, record).turns(peek) as Turns;
+    let number = 0;
+    const end = () => {
+      this.isOver = true;
+    };
+    const counted = (turn: Turn, title: string): Turn =>
+      record.runs.some((run) => run.title === title)
+        ? { ...turn, propose: () => undefined }
+        : this.gathering(turn, title);
+    return {
+      async *next() {
+        let { done, value } = await turns.next();
+        for (; !done && value === 'wait'; { done, value } = await turns.next()) yield value;
+        if (done) end();
+        else yield counted(value, `episodes ${++number} (${needs.backend})`);
+      },
+    };
+  }
+
+  /** Runs that play just what the evidence lacks. */
+  private async *scripted(): Turns {
+    const { record, needs, hunt } = this;
+    for (const script of await scriptsFor(lackOf(needs, record), hunt.drawer, EPISODES_IN_A_RUN)) {
+      if (!this.hasEnded()) yield this.turnOf(script);
+    }
+  }
+
+  private turnOf({ label, classics }: Script): Turn {
+    const { record, needs, hunt } = this;
+    const where = `${needs.backend}${record.shard ? `, shard ${record.shard.index}` : ''}`;
+    const titleOf = (number: number) => `${label}${number > 1 ? ` ${number}` : ''} (${where})`;
+    let number = 1;
+    while (this.running.has(titleOf(number)) || record.runs.some(({ title }) => title === titleOf(number))) number++;
+    const title = titleOf(number);
+    let names: readonly (string | undefined)[] = [];
+    const request = async (): Promise<RunRequest> => {
+      const drawn = await hunt.drawer.drawClassics(classics, hash32(title, record.seed % 0x1_0000_0000));
+      names = drawn.classics ?? [];
+      return { title, options: drawn.run, keeps: 'always', endsEarly: true };
+    };
+    const learn: Turn['learn'] = ([run]) => {
+      const state = record.classics;
+      if (run === undefined || state === undefined) return;
+      const begun = names.slice(0, episodesIn(run.options));
+      const isIdle = ({ name, kinds }: Script['classics'][number]) =>
+        state.unplayed.includes(name) && kinds.every((kind) => !run.counts.faults[kind]?.confirmed);
+      // A classic may wait in vain, as holds do in a program whose functions Assay cannot see.
+      for (const { name } of classics.filter(
+        (each) => run.verdict === 'valid' && begun.includes(each.name) && isIdle(each),
+      ))
+        record.leftOut.push(`${name} (its episode found no moment for the fault)`);
+      state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
+    };
+    return this.gathering({ propose: oneRun(request), learn }, title);
+  }
+
+  /** Makes the turn's first run a listed one of the certification, and counts its episodes. */
+  private gathering(turn: Turn, title: string): Turn {
+    const { record, running, ended } = this;
+    return {
+      share: turn.share,
+      propose: async (before) => {
+        const proposed = before ? undefined : await turn.propose();
+        if (proposed === undefined) return undefined;
+        const request = this.fitted(proposed, title);
+        const episodes = episodesOf(request.options);
+        running.set(title, episodes);
+        this.begun.episodes += episodes;
+        this.begun.cost += episodes * COSTS[proposed.measures ? 'first' : this.hasBreadth ? 'drawn' : 'chosen'];
+        return request;
+      },
+      leaveOut: () => {
+        running.delete(title);
+        this.isOver = true;
+        if (record.budget) record.budget.isUsedUp = true;
+      },
+      learn: (runs: readonly RunSummary[]) => {
+        const [run] = runs;
+        const unplayed = record.classics?.unplayed ?? [];
+        running.delete(title);
+        turn.learn(runs);
+        if (run === undefined) return;
+        ended[run.verdict === 'unknown' ? 'unknown' : 'others']++;
+        // An inconclusive run is no evidence.
+        if (run.verdict === 'unknown' && record.classics) record.classics.unplayed = unplayed;
+        const listed = record.runs.find((each) => each.title === title);
+        if (listed) listed.episodes = episodesOf(run.options);
+      },
+    };
+  }
+
+  private fitted(proposed: RunRequest, title: string): RunRequest {
+    const drawn = proposed.playsAllEpisodes ? proposed.options : firstEpisodes(proposed.options, EPISODES_IN_A_RUN);
+    const options = { ...drawn, ...loadChosenIn(this.options) };
+    const excuses = isHarder(options, drawn) && { judgesService: false };
+    return { ...proposed, title, options, keeps: 'always', playsAllEpisodes: true, ...excuses };
+  }
+}
+
+/** A run without episodes counts as one. */
+function episodesOf(run: RunOptions): number {
+  return Math.max(1, episodesIn(run));
+}
+
+function firstEpisodes(run: RunOptions, episodes: number): RunOptions {
+  return { ...run, nemeses: run.nemeses.filter((nemesis) => episodeOf(nemesis) <= episodes) };
+}

@@ -1,0 +1,97 @@
+import { count, enumerated, grouped } from '../../../core/kernel/count.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type {
+  CampaignEvidence,
+  CampaignPlan,
+  CampaignRecord,
+  CampaignRun,
+  Shard,
+} from '../../../results/store/campaign-record.js';
+import { isOfShard } from '../../campaign.js';
+import { workloadNameOf } from './campaign-step.js';
+import { hardlyTested } from './operations-under-faults.js';
+
+/** The evidence that a certification of a server gathers in episodes. */
+export type Needs = NonNullable<CampaignPlan['needs']>;
+
+/** The part of the needs that the valid runs have not met yet. */
+export interface Lack {
+  readonly classics: readonly string[];
+  readonly kinds: readonly FaultKind[];
+  readonly nemeses: readonly string[];
+  readonly workloads: readonly string[];
+  readonly episodes: number;
+}
+
+type Gathered = Pick<CampaignRecord, 'plan' | 'runs' | 'classics' | 'shard'>;
+
+/** What the campaign still lacks. A shard needs only its share, and cannot know which classics the others have played. */
+export function lackOf(needs: Needs, { plan, runs, classics, shard }: Gathered): Lack {
+  const valid = validRuns(needs, runs);
+  const faults = (plan?.faults ?? []).filter(({ backend }) => backend === needs.backend);
+  const hardly = hardlyTested(faults, valid).map(({ kind }) => kind);
+  const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
+  const episodesOf = (name: string) => sum(valid, (run) => (workloadNameOf(run) === name ? (run.episodes ?? 0) : 0));
+  const kinds = faults.flatMap((each) => each.kinds);
+  return {
+    classics: shard ? [] : (classics?.unplayed.filter((name) => !classics.impossible.includes(name)) ?? []),
+    kinds: shareOf(kinds, shard).filter((kind) => hardly.includes(kind) || confirmed(kind) < needs.faultsOfEachKind),
+    nemeses: shareOf(needs.nemeses, shard).filter((name) => !valid.some((run) => nemesesOf(run).includes(name))),
+    workloads: shareOf(needs.workloads, shard).filter((name) => episodesOf(name) < needs.episodesOfEachWorkload),
+    episodes: Math.max(0, episodesNeeded(needs, shard) - episodesPlayed(needs, runs)),
+  };
+}
+
+export function isMet({ episodes, ...lists }: Lack): boolean {
+  return episodes === 0 && Object.values(lists).every(({ length }) => length === 0);
+}
+
+function episodesNeeded({ episodes }: Needs, shard: Shard | undefined): number {
+  return Math.ceil(episodes / (shard?.of ?? 1));
+}
+
+function episodesPlayed(needs: Needs, runs: readonly CampaignRun[]): number {
+  return sum(validRuns(needs, runs), ({ episodes = 0 }) => episodes);
+}
+
+/** Says what the runs have shown, or what they lack. */
+export function judgeNeeds(needs: Needs, record: Gathered & Pick<CampaignRecord, 'id' | 'budget'>): CampaignEvidence {
+  const lack = lackOf(needs, record);
+  const played = episodesPlayed(needs, record.runs);
+  if (isMet(lack)) {
+    const each = `each classic fault that the system allows, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
+    return { verdict: 'valid', summary: `The valid runs played ${count(played, 'episode')}, with ${each}.` };
+  }
+  const list = (what: string, names: readonly string[]) => (names.length > 0 ? [`${what} (${enumerated(names)})`] : []);
+  const missing = [
+    ...list('classic faults', lack.classics),
+    ...list('enough faults, or acknowledged operations under them, of some kinds', lack.kinds),
+    ...list('nemeses', lack.nemeses),
+    ...list('enough episodes of some workloads', lack.workloads),
+    ...(lack.episodes > 0 ? [`${grouped(lack.episodes)} of ${count(needs.episodes, 'episode')}`] : []),
+  ];
+  return {
+    verdict: 'unknown',
+    summary: `Inconclusive. The valid runs still lack ${missing.join('; ')}.`,
+    wayOut: record.budget?.isUsedUp
+      ? 'The budget has run out. Continue the campaign with a longer --budget, or without one.'
+      : 'Read why the other runs are not valid. To make more runs, continue the campaign with --resume.',
+  };
+}
+
+function validRuns({ backend }: Needs, runs: readonly CampaignRun[]): CampaignRun[] {
+  // Known failures do not stop a campaign, so their runs count too.
+  return runs.filter((run) => run.backend === backend && (run.verdict === 'valid' || run.isKnown));
+}
+
+function nemesesOf({ nemesis }: CampaignRun): string[] {
+  return nemesis.split(',').map((each) => each.replace(/:.*/, ''));
+}
+
+function shareOf<Item>(items: readonly Item[], shard: Shard | undefined): Item[] {
+  return items.filter((_, index) => isOfShard(index, shard));
+}
+
+function sum(runs: readonly CampaignRun[], of: (run: CampaignRun) => number): number {
+  return runs.reduce((total, run) => total + of(run), 0);
+}
