@@ -16,7 +16,7 @@ export default defineWorkload({
     "Acquires, keeps and releases locks that belong to leases. While the holder's lease is valid, no other client may acquire the lock.",
   options: z.object({
     locks: numberOption(5, { min: 1 }).describe('locks in use'),
-    ttl: durationMs(2000).meta({ isLife: true }).describe("time to live of the holder's lease, without renewals"),
+    ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of the holder's lease, without renewals"),
     tries: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of attempts to acquire a lock'),
     renewals: numberOption(50, { min: 1 }).describe(
       'mean number of renewals of a lock; then it is released, or its holder crashes and lets its lease expire',

@@ -17,7 +17,7 @@ export default defineWorkload({
   options: z.object({
     services: numberOption(2, { min: 1 }).describe('services in use'),
     instances: numberOption(5, { min: 1 }).describe('instances of a service that are kept alive at a time'),
-    ttl: durationMs(2000).meta({ isLife: true }).describe("time to live of an instance's lease, without renewals"),
+    ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of an instance's lease, without renewals"),
     discoveries: numberOption(0.5, { min: 0, max: 1 }).describe('share of discoveries'),
     renewals: numberOption(40, { min: 1 }).describe(
       'mean number of renewals of an instance; then it is unregistered, or crashes and lets its lease expire',

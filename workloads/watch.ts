@@ -32,7 +32,7 @@ export default defineWorkload({
       'share of watches that ask the server for a progress notification, and end with it',
     ),
     life: durationMs(0)
-      .meta({ isLife: true })
+      .meta({ lifeOf: 'watch' })
       .describe('longest time for which a third of the clients keep their watches open; 0: all watches are brief'),
     compactions: numberOption(0.01, { min: 0, max: 0.5 }).describe(
       'share of compactions, which delete the history before a revision',

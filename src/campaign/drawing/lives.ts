@@ -1,3 +1,4 @@
+import type { z } from 'zod';
 import type { Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
 import { asMs, between } from './option-space.js';
@@ -16,17 +17,25 @@ interface Pace {
   readonly recoveryMs: number;
 }
 
-/** Gives the workload's options with `.meta({ isLife: true })` a length of so many elections. */
-export function livesOf(
-  { options }: Workload,
-  { electionMs, recoveryMs }: Pace,
-  elections: number,
-): Record<string, string> {
-  const lifeMs = Math.min(elections * electionMs, RECOVERY_SHARE * recoveryMs);
-  const lives = Object.entries(options.shape).filter(
-    ([, option]) => option.meta()?.isLife === true && lifeMs > Number(option.safeParse(undefined).data ?? 0),
-  );
-  return Object.fromEntries(lives.map(([name]) => [name, asMs(lifeMs)]));
+/** What the option gives the life of, by its `.meta({ lifeOf })`. */
+function lifeOf(option: z.ZodType): 'watch' | 'lease' | undefined {
+  const of = option.meta()?.lifeOf;
+  return of === 'watch' || of === 'lease' ? of : undefined;
+}
+
+export function hasLives({ options }: Workload): boolean {
+  return Object.values(options.shape).some(lifeOf);
+}
+
+/** The options with which the workload's watches and leases last so many elections, unless they do by default. */
+export function livesOf({ options }: Workload, pace: Pace, elections: number): Record<string, string> {
+  const lives: Record<string, string> = {};
+  for (const [name, option] of Object.entries(options.shape)) {
+    const of = lifeOf(option);
+    const lifeMs = Math.min(elections * pace.electionMs, of === 'lease' ? RECOVERY_SHARE * pace.recoveryMs : Infinity);
+    if (of && lifeMs > Number(option.safeParse(undefined).data ?? 0)) lives[name] = asMs(lifeMs);
+  }
+  return lives;
 }
 
 /** Lets the workload's watches or leases outlive faults. */

@@ -4,15 +4,15 @@ import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { longEnough } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
-import { LIFE_ELECTIONS, livesOf } from '../../../drawing/lives.js';
+import { hasLives, LIFE_ELECTIONS, livesOf } from '../../../drawing/lives.js';
 import { asMs, drawOptions, NEAR_DEFAULT } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 import type { Target } from '../../../drawing/target.js';
 
-/** Every second run, after those of the classics, until each workload has had its runs. */
-const EVERY = 2;
+/** The numbers of the tour's first runs, which the classics leave free. The others follow at once, because they are short. */
 const FIRST = 6;
+const SECOND = 8;
 
 const SHORT = { timeLimitMs: 4000, concurrency: 10 } as const;
 
@@ -31,7 +31,8 @@ type Visit = (workload: Workload, target: Target, seed: number) => Partial<RunOp
 
 /**
  * The runs of the workloads without keys. Watches, leases and locks use other code than registers do, and a server's hunt
- * makes too few runs to draw each of them by chance. Each gets a run with long lives, and one with its usual ones.
+ * makes too few runs to draw each of them by chance. Each meets a snapshot and restarts. If it has watches or leases, it
+ * gets another run in which their lives are short.
  *
  * @returns undefined if the run with this number is not one of these
  */
@@ -41,15 +42,18 @@ export async function tourOfWorkloads(
   seed: number,
 ): Promise<RunOptions | undefined> {
   const { target } = possible;
-  if (target.quarry.workload || number % EVERY !== 0) return undefined;
+  if (target.quarry.workload || (number !== FIRST && number < SECOND)) return undefined;
   const plain = target.plain(seed);
   const workloads = target.workloads
     .filter((each) => each.onlyTogether && !withFewKeys(plain, each))
     .sort((left, right) => Number(!left.atHighestRate) - Number(!right.atHighestRate));
-  const visits = (visit: Visit, some: readonly Workload[]) => some.map((workload) => ({ workload, visit }));
-  const [first, others] = [workloads.slice(0, 1), workloads.slice(1)];
-  const tour = [...visits(outlivingFaults, first), ...visits(busy, workloads), ...visits(outlivingFaults, others)];
-  const due = tour[(number - FIRST) / EVERY];
+  const tour = workloads.flatMap((workload) =>
+    (hasLives(workload) || workload.atHighestRate ? [outlivingFaults, busy] : [outlivingFaults]).map((visit) => ({
+      workload,
+      visit,
+    })),
+  );
+  const due = tour[number === FIRST ? 0 : number - SECOND + 1];
   if (!due) return undefined;
   const { workload, visit } = due;
   const { recoveryMs, checkBudgetMs } = target.scale;
