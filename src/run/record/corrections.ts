@@ -177,6 +177,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how often an idle Go program wakes',
     affects: ({ facts, options }) => facts.systemCalls !== undefined && !keepsOldPace(options),
   },
+  {
+    revision: 11,
+    what: "how etcd's client reads that a watch is compacted",
+    affects: ({ facts, options }) => facts.systemCalls !== undefined && options.workload === 'watch',
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

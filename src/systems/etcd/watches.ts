@@ -24,7 +24,8 @@ const eventSchema = z.object({
   kv: z.object({ key: z.string(), value: z.string().default(''), mod_revision: z.coerce.number() }),
 });
 const messageSchema = z.object({
-  header: z.object({ revision: z.coerce.number() }),
+  // The message that tells of a compaction has the revision 0, which etcd's JSON leaves out.
+  header: z.object({ revision: z.coerce.number().default(0) }),
   created: z.boolean().default(false),
   canceled: z.boolean().default(false),
   cancel_reason: z.string().default(''),

@@ -57,7 +57,9 @@ describe("etcd's watch", () => {
   });
 
   it('says which revisions are compacted, and continues after them', async () => {
-    const { answer } = await watch(line({ created: true }) + line({ canceled: true, compact_revision: '7' }));
+    const { answer } = await watch(
+      line({ created: true }) + line({ header: { raft_term: '2' }, canceled: true, compact_revision: '7' }),
+    );
     expect(answer).toMatchObject({ type: 'ok', value: { events: [], next: 7, compacted: 7 } });
   });
 

@@ -5,7 +5,7 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import { longEnough } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
 import { hasLives, LIFE_ELECTIONS, livesOf } from '../../../drawing/lives.js';
-import { asMs, drawOptions, NEAR_DEFAULT } from '../../../drawing/option-space.js';
+import { acceptedBy, asMs, drawOptions, NEAR_DEFAULT } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 import type { Target } from '../../../drawing/target.js';
@@ -24,6 +24,9 @@ const PAUSED_ELECTIONS = 3;
 
 /** So many clients that each node has some with long watches, and others are free meanwhile. */
 const LASTING = { concurrency: 24, rate: 20 } as const;
+
+/** A compaction would end the watches of a node that lags, before they show what its snapshot does to them. */
+const WHOLE_HISTORY = { compactions: '0' } as const;
 
 const TINY_LIMITS = { share: 0, isTiny: true, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT } as const;
 
@@ -93,7 +96,10 @@ const outlivingFaults: Visit = (workload, { system, quarry, scale, isVariable, t
   return {
     ...LASTING,
     systemOptions: { ...variedAmong(system, tiny), ...quarry.systemOptions },
-    workloadOptions: livesOf(workload, { electionMs, recoveryMs: scale.recoveryMs }, LIFE_ELECTIONS.to),
+    workloadOptions: {
+      ...acceptedBy(workload.options, WHOLE_HISTORY),
+      ...livesOf(workload, { electionMs, recoveryMs: scale.recoveryMs }, LIFE_ELECTIONS.to),
+    },
     nemeses: [
       step('pause', { target: 'leader', after: 'calm', until: 'end', interval: '2000ms', duration: elections(1.5) }),
       step('kill', { target: 'all', after: 'election', interval: '2500ms', duration: '50ms' }),

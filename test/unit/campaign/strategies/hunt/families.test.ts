@@ -122,6 +122,7 @@ describe('the runs of a server', () => {
     expect(restarted[0]).toBe(runs[5]);
     expect(restarted.map((run) => run?.workload)).toEqual(expect.arrayContaining(['watch', 'lock', 'registry']));
     for (const run of restarted) expect(Number(run?.systemOptions.snapshotEntries)).toBeLessThanOrEqual(32);
+    expect(runs[5]?.workloadOptions.compactions).toBe('0');
     expect(msOf(runs[5]?.workloadOptions.life)).toBeGreaterThan(5000);
   });
 
