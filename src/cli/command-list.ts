@@ -89,7 +89,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: GROUPS.failure,
     summary: 'after a fix, show that the failure is gone',
     description:
-      'after a fix: repeat a failed run or campaign with new seeds, until the failure is gone with 99 % confidence',
+      'after a fix: repeat a failed schedule, run or campaign with other timings or new seeds, until each failure is gone with 99 % confidence',
     load: async () => (await import('./commands/prove-fix.js')).addProveFix,
   },
   {

@@ -146,6 +146,27 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(runs).not.toContainEqual(expect.objectContaining({ verdict: 'invalid' }));
   });
 
+  inTurn(it)(
+    'is proved gone by its schedule, against the measured old program, but not by a slower server',
+    async () => {
+      const file = join('results', shrunk, 'schedule.json');
+      const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
+      const fixed = await prove('--bin', './fixed', '--sync', 'first');
+      expect(fixed.stderr).toMatch(/\d+ tries must reach its decisive moment without it. That takes at least/);
+      expect(fixed.stdout).toMatch(/lost-write is gone, with a confidence of 99.* Before the change, it occurred in/);
+      expect(fixed.exitCode).toBe(0);
+      const slower = await prove('--delay', '3000');
+      expect(slower.stdout).toContain('lost-write is still there');
+      expect(slower.exitCode).toBe(1);
+    },
+  );
+
+  it('tells how often it occurs with other timings', async () => {
+    const { stdout, exitCode } = await assay('replay', shrunk, '--times', '3');
+    expect(stdout).toMatch(/With other timings, lost-write occurred in [12] of 2 tries/);
+    expect(exitCode).toBe(1);
+  });
+
   it.each(['replay', 'debug', 'prove-fix'])('%s refuses an option that the system lacks', async (command) => {
     const { stderr, exitCode } = await assay(command, found, '--source', '.');
     expect(stderr).toContain('system journal has no option --source');

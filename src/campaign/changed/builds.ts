@@ -57,7 +57,7 @@ export function measureOld(run: RunOptions, build: Build): Promise<readonly Numb
   return triesOf(run, build, {
     isEnough: (soFar) =>
       soFar.failed >= ENOUGH_FAILURES ||
-      neededAfter(soFar).played <= LEAST_CLEAN ||
+      (soFar.failed > 1 && neededAfter(soFar).played <= LEAST_CLEAN) ||
       // The second half of the tries would hardly bring enough failures.
       (soFar.failed === 0 && soFar.tries >= build.mostTries / 2),
   });

@@ -15,7 +15,7 @@ import { describeFault } from '../../results/words/describe-fault.js';
 import { Course, type Invocation, isDone, isUnderWay } from '../../run/record/course.js';
 
 /** A fault that came before a violation. */
-export type Step = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost'> & { readonly met: Met };
+export type Step = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost' | 'leader'> & { readonly met: Met };
 
 /** How a run without the violation compares with the one that had it. */
 export interface Comparison {
@@ -87,11 +87,14 @@ export function compareCourse(steps: readonly Step[], course: Course, byRole = f
   for (const step of steps.toSorted((left, right) => left.fromUs - right.fromUs)) {
     const event = matchOf(step, [...unmatched], course, byRole);
     if (!event) return { ...OTHER_COURSE, isPlayed: false, how: difference ?? missed(step, course) };
-    const leaders = byRole ? missedElection(last, { step, event }, course) : otherLeader({ step, event }, course);
-    difference ??= leaders ?? otherOperations({ step, event }, course);
+    const struck = { step, event };
+    const leaders = byRole
+      ? (missedElection(last, struck, course) ?? sparedLeader(struck, course))
+      : otherLeader(struck, course);
+    difference ??= leaders ?? otherOperations(struck, course);
     unmatched.delete(event);
     losses.push(...otherLosses(step, event, course));
-    last = { step, event };
+    last = struck;
   }
   if (!last) return undefined;
   if (difference) return { ...OTHER_COURSE, isPlayed: true, how: difference };
@@ -136,6 +139,14 @@ function missedElection(before: Struck | undefined, { step, event }: Struck, cou
   const sinceUs = before ? beganUsOf(before.event) : 0;
   if (course.leaders.electedUs.some((timeUs) => sinceUs <= timeUs && timeUs <= beganUsOf(event))) return undefined;
   return `at ${describeEvent(event, course)}, no ${before ? 'new ' : ''}leader had been elected`;
+}
+
+function sparedLeader({ step: { fault, leader }, event }: Struck, course: Course): string | undefined {
+  if (leader === undefined || !('nodes' in fault) || !nodesOf(fault).includes(leader)) return undefined;
+  const now = course.leaders.at(beganUsOf(event));
+  return now && nodesOf(event.fault).includes(now)
+    ? undefined
+    : `${describeEvent(event, course)} did not hit the leader`;
 }
 
 function otherOperations({ step: { met }, event }: Struck, course: Course): string | undefined {

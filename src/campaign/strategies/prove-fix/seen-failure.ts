@@ -108,12 +108,13 @@ async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boo
   const results = dirname(folder.path);
   if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
   const { tried, systemOptions = {} } = record.proof ?? {};
-  if (tried) return toTry(record.id, failuresOfProof(tried, systemOptions));
+  const open = failuresOfProof(tried ?? [], systemOptions);
+  if (open.length > 0) return toTry(record.id, open);
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
   if (causes.length === 0) throw noViolation(record.id);
   const folderOf = ({ runId }: CampaignRun) => new RunFolder(join(results, runId));
   const shown = await Promise.all(causes.map(({ shortest }) => folderOf(shortest).readRecord()));
-  if (!bySeeds && !record.proof && shown.some(needsSchedule)) {
+  if (!bySeeds && (tried || !record.proof) && shown.some(needsSchedule)) {
     const failures = causes.map(({ shortest }) => failureInRun(folderOf(shortest), shortest.failure));
     return toTry(record.id, await Promise.all(failures));
   }

@@ -13,6 +13,7 @@ import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
 import { withSteps } from '../../changed/decisive-moment.js';
 import { readFailingRun } from '../../shrink/attempt.js';
 import { endingAt } from '../../shrink/simpler-schedules.js';
+import { afterOf } from './conclude-tries.js';
 
 /** A failure that is proved over nearby timings. */
 export interface FailureToTry extends Pick<TriedFailure, 'failure' | 'options'> {
@@ -94,10 +95,12 @@ export function failuresOfSearch({ id, failures = [] }: CampaignRecord, results:
   );
 }
 
-/** The failures of an earlier proof. If it still found one, its tries tell how often that occurs. */
+/** The failures that an earlier proof did not find gone. If it still saw one, its tries tell how often that occurs. */
 export function failuresOfProof(tried: readonly TriedFailure[], changed: RunOptions['systemOptions']): FailureToTry[] {
-  return tried.flatMap(({ failure, options, after }) => {
-    if (!after.some(({ outcome }) => outcome === 'failed')) return [];
+  return tried.flatMap((each) => {
+    const { failure, options, after } = each;
+    const { conclusion } = afterOf(each);
+    if (conclusion !== 'occurs') return conclusion === 'gone' ? [] : { failure, options };
     const before = after.filter(({ kind }) => kind === undefined);
     const own = { ...options, systemOptions: { ...options.systemOptions, ...changed } };
     return { failure, options: own, before };
