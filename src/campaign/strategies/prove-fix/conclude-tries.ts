@@ -13,6 +13,9 @@ import {
   neededAfter,
 } from '../../changed/measurement.js';
 
+/** Most shrunk schedules fail at least this often. It is only for the estimate of time. */
+const USUAL = { assumed: 0.4 };
+
 /** How often the failure occurred before the change. */
 export function beforeOf({ assumed, before }: TriedFailure): Before {
   return assumed ? { assumed: assumed.rate } : measurementOf(before.filter(({ kind }) => kind === undefined));
@@ -29,7 +32,7 @@ export function progressOfTries({ tried = [], measures, runs }: ProofState, part
     if (each.isSettled) return 0;
     if (measures) return Math.max(0, Math.ceil(runs / parts) - each.after.length);
     const before = beforeOf(each);
-    const known = 'assumed' in before || before.failed > 1 ? before : { assumed: 0.1 };
+    const known = 'assumed' in before || before.failed > 1 ? before : USUAL;
     return Math.max(1, Math.ceil(Math.min(...Object.values(lacking(afterOf(each), known))) / parts));
   };
   const done = tried.reduce((sum, { after }) => sum + after.length, 0);
