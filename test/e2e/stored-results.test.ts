@@ -160,4 +160,10 @@ describe('what 0b95538 stored', () => {
     expect(stdout).toContain('The failure is still there: VoteOnce');
     expect(exitCode).toBe(1);
   });
+
+  inTurn(it)('has a shrunk run whose failure `prove-fix` plays by its schedule', async () => {
+    const { stdout, exitCode } = await quickAssay(await stored(), ['prove-fix', STORY, '--results', 'hunt-failed']);
+    expect(stdout).toMatch(/VoteOnce.* is still there: it occurred in/);
+    expect(exitCode).toBe(1);
+  });
 });

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { createCampaign, writeCampaign } from '../../../src/campaign/campaign-files.js';
+import { summaryOfRun } from '../../../src/campaign/run-summary.js';
 import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { executeRun } from '../../../src/run/execute-run.js';
@@ -43,6 +45,46 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
   expect(proof.record.evidence).toMatchObject({ verdict: 'valid', summary: expect.stringMatching(/confidence of 99/) });
   expect(proof.record.verdict).toBe('valid');
 }, 300_000);
+
+inTurn(it)(
+  'a run with episodes is proved through its schedule, also as a part of a certification or a hunt',
+  async () => {
+    const environment = await smallEnvironment();
+    const { store } = environment;
+    const nemeses = [{ name: 'kill', options: { episode: '1', rounds: '1', interval: '100ms', duration: '1s' } }];
+    const options = runOptions({
+      system: 'raft',
+      systemOptions: { reads: 'follower' },
+      nodes: 3,
+      nemeses,
+      timeLimitMs: 2000,
+      rate: 40,
+    });
+    const broken = await executeRun({ ...options, seed: 1 }, { ...environment, onProgress: () => {} });
+    const frame = { system: 'raft', backends: ['sim'], profile: 'quick', seed: 1, command: 'certify' };
+    const { folder, record } = createCampaign(store, { ...frame, runs: [summaryOfRun(broken, 'episodes', false)] });
+    writeCampaign(folder, record, { conclude: () => ({ finished: true }) }, store);
+    const smallest = { options: broken.options, runId: broken.id, replay: broken.replay };
+    const found = {
+      rule: 'stale-read',
+      checker: 'linearizability',
+      headline: '',
+      runs: 1,
+      firstRun: 1,
+      afterMs: 0,
+      smallest,
+    };
+    const search = { systemOptions: {}, operations: 0, faults: 0 };
+    const hunt = createCampaign(store, { ...frame, profile: 'hunt', search, failures: [found] });
+    writeCampaign(hunt.folder, hunt.record, { conclude: () => ({ finished: true }) }, store);
+    for (const name of [broken.id, folder.path, hunt.folder.path]) {
+      const failure = await findFailure(store, name);
+      expect(failure.nearby?.[0]?.options).toMatchObject({ nemeses: [], schedule: { shows: { rule: 'stale-read' } } });
+      const still = await proveFix(planProof(failure, { seed: 1 }), environment);
+      expect(still.record.evidence?.summary).toMatch(/^stale-read is still there/);
+    }
+  },
+);
 
 inTurn(it)('a run that tested too little is replaced by another one', async () => {
   // The runs are so short that some have no leader change.

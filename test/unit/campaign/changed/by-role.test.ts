@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { independent, wide } from '../../../../src/campaign/changed/nearby.js';
-import { playTry } from '../../../../src/campaign/changed/one-try.js';
+import { playTry, tryOf } from '../../../../src/campaign/changed/one-try.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { nodesOf } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
@@ -51,7 +51,16 @@ it('a try reaches its moment only after the election and the operation that the 
   // It waits for the first pause to end, and by then its node no longer leads.
   expect(await tried(first, pause('n2', 510_000, { leader: 'n2' }))).toMatch(/^diverted .*did not hit the leader/);
   expect(await tried({ ...first, fromUs: 100_001 })).toMatch(/^diverted .*the read of k1 .* had not succeeded/);
-  expect(await tried(first, { ...pause('n2', 9_000_000, {}), untilUs: null })).toMatch(/^missed/);
+});
+
+it('a try says nothing if one of its faults did not come', async () => {
+  const course = new Course();
+  const record = await performTrial(runWith(), { ...environment, onEvent: course.onEvent });
+  expect(tryOf(record, course, FAILURE)).toEqual({ outcome: 'passed' });
+  expect(tryOf({ ...record, options: runWith(pause('n1', 500_000, {})) }, course, FAILURE)).toEqual({
+    outcome: 'missed',
+    why: expect.stringMatching(/^the fault "pause .*" did not happen$/),
+  });
 });
 
 it('a wide try stretches faults and operations alike, and aims at no bytes', () => {
