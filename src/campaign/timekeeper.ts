@@ -61,7 +61,8 @@ export class Timekeeper {
     this.dueMs = nowMs + OUTLOOK_MS;
     const mayEndAnyTime = environment.failFast || environment.signal.aborted;
     environment.onOutlook?.(outlookOf(nowMs, budget.capped(mayEndAnyTime ? ANY_TIME : this.left(nowMs))));
-    if (nowMs < ESTIMATE_AT_MS || environment.signal.aborted || !environment.onEstimate) return;
+    const isEnding = environment.signal.aborted || nowMs >= budget.limitMs;
+    if (nowMs < ESTIMATE_AT_MS || isEnding || !environment.onEstimate) return;
     const estimate = this.estimate(nowMs);
     if (this.told && !corrects(estimate, this.told)) return;
     this.told = estimate;

@@ -321,7 +321,10 @@ function resumeCommand(record: CampaignRecord, system: System | undefined): stri
   const { profile, search, exploration, proof, finished, budget, runs } = record;
   if (proof) return hasRunsLeft(record) ? 'npx assay prove-fix --resume' : undefined;
   if (!search)
-    return !finished || budget?.leftOut.length || runs.some(isRepeatedByResume)
+    return !finished ||
+      budget?.leftOut.length ||
+      (budget?.isUsedUp && decisiveVerdict(record) !== 'invalid') ||
+      runs.some(isRepeatedByResume)
       ? 'npx assay certify --resume'
       : undefined;
   const isExplored = exploration?.faults !== undefined && exploration.position.systematic.faults > exploration.faults;

@@ -173,8 +173,8 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
     });
   }
   if (evidence && failures.length === 0) {
-    // Skip the case if a certification has no traces, because only traces show what its runs reached.
-    const isUnseen = evidence.verdict === 'valid' && isCertification(campaign) && reach === undefined;
+    // Skip the case if a certification has neither traces nor episodes, because only these show what its runs reached.
+    const isUnseen = evidence.verdict === 'valid' && isCertification(campaign) && !reach && !campaign.plan?.needs;
     cases.push({
       name: aim,
       verdict: isUnseen ? 'not-judged' : evidence.verdict,

@@ -68,8 +68,8 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
 }
 
 /**
- * Whether the run was to gather episodes, and was inconclusive for a reason that suggests no bug. The evidence then
- * comes from other runs.
+ * Whether the run was to gather episodes, was inconclusive, and counts as a varied run does: other runs give the evidence,
+ * unless its reason is one that `leavesOpen` holds against any run. A node that did not come back is never excused.
  */
 export function isSpareSample({ episodes, doubt }: CampaignRun): boolean {
   return episodes !== undefined && doubt !== undefined && doubt.reason !== 'node-not-back';

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
@@ -6,9 +6,14 @@ import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { EPISODE_NEEDS } from '../../../src/campaign/strategies/certify/profiles.js';
+import { defineNemesis } from '../../../src/core/contracts/nemesis.js';
+import { traitsByName } from '../../../src/core/contracts/traits.js';
+import { testedSection } from '../../../src/results/report/campaign/tested-section.js';
+import { campaignJunit } from '../../../src/results/report/junit.js';
 import { type CampaignRecord, LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
-import { episodesIn } from '../../../src/results/store/run-record.js';
-import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { RunFolder } from '../../../src/results/store/results.js';
+import { episodesIn, type RunRecord } from '../../../src/results/store/run-record.js';
+import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { type Ending, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -33,19 +38,24 @@ interface Imagined extends Partial<CampaignEnvironment> {
   readonly decide?: (request: RunRequest) => Ending;
   /** A kind of fault under which no operation is ever acknowledged. */
   readonly starves?: string;
+  /** A nemesis that never finds a moment for its faults. */
+  readonly idles?: string;
+  /** Overrides how a run ended. */
+  readonly change?: (request: RunRequest) => Partial<RunSummary> | false;
 }
 
 /** An environment whose runs are imagined. Each has the kinds of fault that its nemeses ask for. */
-async function imagining({ width = 1, decide = () => 'valid', starves, ...more }: Imagined = {}) {
+async function imagining({ width = 1, decide = () => 'valid', starves, idles, change, ...more }: Imagined = {}) {
   const requests: RunRequest[] = [];
   const imaginary = imaginaryPool(width, (_, request) => decide(request));
   const perform: typeof imaginary.perform = async (request, given): Promise<RunSummary> => {
     requests.push(request);
-    const kinds = (await planRun(request.options, catalogue)).nemeses.flatMap((each) => each.kinds);
+    const { nemeses } = await planRun(request.options, more.catalogue ?? catalogue);
+    const kinds = nemeses.flatMap((each) => (each.spec.name === idles ? [] : each.kinds));
     const faults = kinds.map((kind) => [kind, { injected: 1, confirmed: 1, ok: kind === starves ? 0 : 50 }]);
     const run = await imaginary.perform(request, given);
     const pace = (request.measures || request.observes === 'calibration') && { calibration: { electionMs: 400 } };
-    return { ...run, ...pace, counts: { ...run.counts, faults: Object.fromEntries(faults) } };
+    return { ...run, ...pace, counts: { ...run.counts, faults: Object.fromEntries(faults) }, ...change?.(request) };
   };
   return { requests, environment: await smallEnvironment({ catalogue, pool: { ...imaginary, perform }, ...more }) };
 }
@@ -139,6 +149,131 @@ describe('a certification of a server in the simulator', () => {
     expect(record.verdict).toBe('valid');
     expect(requests.map(({ title }) => title)).not.toContain('episodes 1 (sim)');
     await expect(resumeCampaign(record.id, environment)).rejects.toThrow('is complete');
+  });
+
+  it('repeats a run in which a node spun when it is resumed, although other runs have given the episodes', async () => {
+    const title = 'episodes 3 (sim)';
+    const spun = { verdict: 'unknown', stoppedBy: 'harness', doubt: { reason: 'spun', summary: 'n1 spins.' } } as const;
+    const first = await certified({ change: (request) => request.title === title && spun });
+    const { options } = first.requests.find((request) => request.title === title) as RunRequest;
+    const { store } = first.environment;
+    // An imagined run has no folder.
+    const stored = { options, checks: [], counts: { faults: {} }, facts: {} } as unknown as RunRecord;
+    const reading = vi.spyOn(RunFolder.prototype, 'readRecord').mockResolvedValue(stored);
+    onTestFinished(() => reading.mockRestore());
+    const verdictIf = async (ending: Partial<RunSummary>) => {
+      const { requests, environment } = await imagining({ store, change: () => ending });
+      const { record } = await resumeCampaign(first.folder, environment);
+      expect(requests.filter(({ keeps }) => keeps === 'always')).toMatchObject([{ title, options }]);
+      return record.verdict;
+    };
+    expect(await verdictIf(spun)).toBe('unknown');
+    await verdictIf({ verdict: 'unknown', stoppedBy: 'user' });
+    expect(await verdictIf({})).toBe('valid');
+  });
+
+  it('names a classic that found no moment for its fault, also after it is resumed', async () => {
+    const first = await certified({ idles: 'stall', starves: 'loss' }, { variedRuns: 0 });
+    const { environment } = await imagining({ store: first.environment.store });
+    const { record } = await resumeCampaign(first.record.id, environment);
+    expect(record.evidence?.summary).toContain('(except held threads)');
+    expect(record.leftOut).toContain('held threads (its episode found no moment for the fault)');
+  });
+
+  it('needs no classic for leaders once it has measured that there are none', async () => {
+    const { record } = await certified(
+      {
+        decide: ({ number }) => (number === 2 ? 'thin-evidence' : 'valid'),
+        change: ({ measures }) => measures === true && { calibration: { electionMs: 400, leaderless: true } },
+      },
+      { variedRuns: 0 },
+    );
+    expect(record.verdict).toBe('valid');
+    expect(record.classics?.impossible).toContain('a leader with a minority');
+  });
+
+  it('gathers as many faults of each kind as a long profile needs, however few episodes are asked for', async () => {
+    const { record } = await certified({}, { profile: 'standard', variedRuns: 0 });
+    expect(record.verdict).toBe('valid');
+  });
+
+  it("plays a user's nemesis", async () => {
+    const own = defineNemesis({ ...find('nemesis', 'pause', catalogue.nemeses), name: 'freeze' });
+    const nemeses = new Map([...catalogue.nemeses, [own.name, own]]);
+    const { record } = await certified({ catalogue: { ...catalogue, nemeses } }, { variedRuns: 0 });
+    expect(record).toMatchObject({ verdict: 'valid', plan: { needs: { nemeses: ['freeze'] } } });
+    expect(record.runs.flatMap(({ nemesis }) => nemesis.split(','))).toContain('freeze');
+  });
+
+  it.each([true, false])('gets the evidence for a promise to tolerate traitors (durable: %s)', async (durable) => {
+    const sim = find('backend', 'sim', catalogue.backends);
+    const { leastNodes: _, ...etcd } = find('system', 'etcd', catalogue.systems);
+    const abilities: typeof sim.abilities = async (system) => ({
+      ...(await sim.abilities(system)),
+      byzantine: { able: true, onlyCopies: true },
+    });
+    const promising = {
+      ...catalogue,
+      systems: new Map([['etcd', { ...etcd, defaultNodes: 4, byzantine: () => ({ traitors: 1, durable }) }]]),
+      backends: new Map([['sim', { ...sim, abilities }]]),
+    };
+    const { record } = await certified({ catalogue: promising }, { nodes: 4, variedRuns: 0 });
+    expect(record.verdict, record.evidence?.summary).toBe('valid');
+    expect(kindsIn(record.runs)).toContain('byzantine');
+  });
+
+  it('counts what the traces of its episodes reached', async () => {
+    const checks = [{ coverage: [{ kind: 'state', name: 'two leaders', times: 0, rarity: 'common' }] }];
+    const change = ({ number }: RunRequest) => number === 2 && { record: { checks } as unknown as RunRecord };
+    const { record } = await certified({ change }, { variedRuns: 0 });
+    expect(record.verdict).toBe('unknown');
+    expect(record.evidence?.summary).toContain('Never reached, and so not tested: two leaders');
+  });
+
+  it('can be resumed for its missing evidence after a known failure, and advises no more runs after a new one', async () => {
+    const failure = { rule: 'panic', checker: 'crashes' };
+    const failing = (isKnown: boolean): Imagined => ({
+      starves: 'loss',
+      decide: ({ number }) => (number === 1 ? failure : 'valid'),
+      change: ({ number }) => number === 1 && { isKnown },
+    });
+    const first = await certified(failing(true), { variedRuns: 0 });
+    const { environment } = await imagining({ store: first.environment.store });
+    expect((await resumeCampaign(first.record.id, environment)).record.evidence?.verdict).toBe('valid');
+    expect((await certified(failing(false), { variedRuns: 0 })).record.evidence).toBeUndefined();
+  });
+
+  it('tries other seeds after a run whose slow service was excused', async () => {
+    const decide = ({ title }: RunRequest): Ending => (title === 'each kind of fault (sim)' ? 'excused' : 'valid');
+    expect((await certified({ decide }, { variedRuns: 0 })).record.verdict).toBe('valid');
+  });
+
+  it('has one row for a workload on its page, and a passed test case for its evidence', async () => {
+    const { record } = await certified({}, { variedRuns: 0 });
+    expect(JSON.stringify(testedSection(record)).match(/>register[^<]*<\/th>/g)).toEqual(['>register</th>']);
+    expect(campaignJunit(record)).toMatch(/what the profile requires"[^>]*><system-out>/);
+  });
+
+  it("plays the classics that another shard's inconclusive run has left", async () => {
+    const decide = ({ number }: RunRequest): Ending => (number === 2 ? 'thin-evidence' : 'valid');
+    const first = await certified({ decide, shard: { index: 1, of: 2 } }, { variedRuns: 0 });
+    const { store } = first.environment;
+    const second = await certified({ decide, shard: { index: 2, of: 2 }, store }, { variedRuns: 0 });
+    expect((await mergeShards([first.folder, second.folder], store)).record.verdict).toBe('valid');
+  });
+
+  it('gathers episodes in the simulator, and keeps the planned runs on servers', async () => {
+    const sim = find('backend', 'sim', catalogue.backends);
+    const backends = new Map([
+      ['sim', sim],
+      ['docker', { ...sim, name: 'docker', traits: traitsByName('docker') }],
+    ]);
+    const both = { backends: ['sim', 'docker'], variedRuns: 0 };
+    const { record } = await certified({ catalogue: { ...catalogue, backends } }, both);
+    expect(record.verdict, record.evidence?.summary).toBe('valid');
+    const onServers = record.runs.filter(({ backend }) => backend === 'docker');
+    expect(onServers.length).toBeGreaterThan(1);
+    expect(onServers.filter(({ episodes }) => episodes !== undefined)).toEqual([]);
   });
 
   it('shares the evidence among shards', async () => {

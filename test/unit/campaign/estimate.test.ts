@@ -86,6 +86,10 @@ describe('a campaign says how long it will take', () => {
     expect(estimatesOf({ episodesMs: each(16, 1000), kind: 'certification' })).toEqual([]);
   });
 
+  it('says nothing once its budget has run out', () => {
+    expect(estimatesOf({ episodesMs: each(16, 1600), kind: 'hunt', budgetMs: 25_000 })).toEqual([]);
+  });
+
   it.each([
     [2000, 'This search will use the budget of 1 min. That suffices for a verdict.'],
     [

@@ -18,7 +18,7 @@ import { CERTIFICATION } from './conclude-campaign.js';
 import { CertificationForecast } from './forecast.js';
 import { EpisodeGathering } from './gather-episodes.js';
 import { nextForEvidence } from './more-evidence.js';
-import { isMet, lackOf } from './needs.js';
+import { hasNewViolation, isMet, lackOf } from './needs.js';
 import { isVaried, type PlannedCampaign } from './plan-campaign.js';
 import { VARIED_RUNS } from './profiles.js';
 import { MEETINGS, restartsTooSlowly } from './server-runs.js';
@@ -56,7 +56,8 @@ export class CertifyStrategy implements Strategy {
       return paced.steps;
     };
     this.forecast = new CertificationForecast(pacedSteps, record, environment.jobs ?? 1);
-    this.gathering = planned.needs && new EpisodeGathering(record, planned.needs, planned, environment);
+    const onRun = (run: RunSummary) => this.learn(run, false);
+    this.gathering = planned.needs && new EpisodeGathering(record, planned.needs, planned, environment, onRun);
     this.ahead = this.gathering?.ahead ?? Number.POSITIVE_INFINITY;
   }
 
@@ -68,7 +69,7 @@ export class CertifyStrategy implements Strategy {
     const made = titlesMade(this.record);
     const isOpen = this.record.runs.some(isRepeatedByResume) || this.steps.some(({ title }) => !made.has(title));
     const { needs } = this.planned;
-    if (needs && !isMet(lackOf(needs, this.record)) && this.record.verdict !== 'invalid') return false;
+    if (needs && !isMet(lackOf(needs, this.record)) && !hasNewViolation(this.record)) return false;
     return !isOpen && (!needs || this.record.finished) && this.forEvidence(true).next().done === true;
   }
 

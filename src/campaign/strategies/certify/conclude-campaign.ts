@@ -15,7 +15,7 @@ import type { Rules } from '../../strategy.js';
 import { mergeClassics } from '../hunt/classics-first.js';
 import { sumOfReaches } from './campaign-coverage.js';
 import { describeReplaced } from './more-evidence.js';
-import { judgeNeeds } from './needs.js';
+import { hasNewViolation, judgeNeeds } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
 import { describeVariedRuns } from './varied-runs.js';
@@ -36,7 +36,8 @@ export const CERTIFICATION: Rules = {
     const progress = needs ? undefined : { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
     if (!finished || shard || !(needs || plan?.runs.length) || !plan) return { finished, progress };
     const gathered = needs && judgeNeeds(needs, record);
-    if (gathered?.verdict === 'unknown') return { finished, evidence: gathered };
+    // After a violation, more episodes would not change the verdict.
+    if (gathered?.verdict === 'unknown') return { finished, ...(!hasNewViolation(record) && { evidence: gathered }) };
     const judged = runs.filter((run) => !isInterrupted(run));
     const evidence = judgeTogether(plan, judged, reach, budget);
     if (gathered) evidence.summary = `${gathered.summary} ${evidence.summary}`;

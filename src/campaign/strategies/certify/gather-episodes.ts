@@ -1,6 +1,9 @@
+import { join } from 'node:path';
 import { hash32 } from '../../../core/kernel/hash.js';
-import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import type { CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
+import { RunFolder } from '../../../results/store/results.js';
 import { episodeOf, episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
@@ -11,7 +14,7 @@ import { simulatedServers } from '../hunt/clusters/simulated-servers.js';
 import { ofFewRuns } from '../hunt/horizon.js';
 import { huntStrategy } from '../hunt/hunt-strategy.js';
 import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
-import { isMet, lackOf, type Needs } from './needs.js';
+import { foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedCampaign } from './plan-campaign.js';
 import { isHarder, loadChosenIn } from './varied-runs.js';
@@ -21,8 +24,8 @@ type Turns = AsyncGenerator<Turn | 'wait'>;
 /** The most episodes in a run. Short runs try more clusters and options, and lose little if one is inconclusive. */
 const EPISODES_IN_A_RUN = 8;
 
-/** How often the evidence that is still missing at the end gets runs of its own. */
-const MOST_TRIES = 3;
+/** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
+const SPARE_TRIES = 2;
 
 /** A campaign gives up once it has this many inconclusive runs, and more of those than of others. */
 const MOST_UNKNOWN = 5;
@@ -47,11 +50,13 @@ export class EpisodeGathering {
   private readonly options: CertifyOptions;
   readonly ahead: number;
 
+  /** @param onRun gets each run after it has been counted */
   constructor(
     private readonly record: CampaignRecord,
     private readonly needs: Needs,
     { options, catalogue }: PlannedCampaign,
     environment: Hunt['environment'],
+    private readonly onRun: (run: RunSummary) => void,
   ) {
     const { system, systemOptions, nodes, onlyWorkload: workload, seed, calibration, startTimeoutMs } = options;
     const quarry = { system, systemOptions, nodes, workload, backend: needs.backend };
@@ -65,10 +70,12 @@ export class EpisodeGathering {
 
   async *turns(peek: Peek): Turns {
     const { record, needs, hunt } = this;
-    this.forgetUnfinished();
+    const failed = this.takeUnfinished();
     record.classics ??= unplayedClassics((await (await hunt.drawer.possible()).treason()) === 'twins');
     hunt.state.classics = record.classics;
     const cluster = await simulatedServers(hunt);
+    for (const run of failed) yield this.repeating(run);
+    if (failed.length > 0) yield 'wait';
     const runs = this.huntedRuns(cluster, peek);
     for (let number = await this.openingOf(cluster); number > 0 && !this.hasEnded(); number--) yield* runs.next();
     yield 'wait';
@@ -79,8 +86,8 @@ export class EpisodeGathering {
       if (this.episodesToBegin() <= 0) break;
       yield* runs.next();
     }
-    const hasViolation = () => record.runs.some(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
-    for (let tries = 0; tries < MOST_TRIES && !this.hasEnded() && !hasViolation(); tries++) {
+    const mostTries = SPARE_TRIES + Math.max(needs.faultsOfEachKind, needs.episodesOfEachWorkload);
+    for (let tries = 0; tries < mostTries && !this.hasEnded() && !hasNewViolation(record); tries++) {
       yield* this.scripted();
       yield 'wait';
     }
@@ -115,13 +122,36 @@ export class EpisodeGathering {
     return this.isOver || (unknown >= MOST_UNKNOWN && unknown > others);
   }
 
-  /** A resumed campaign makes new runs in place of those that ended early. */
-  private forgetUnfinished(): void {
+  /**
+   * Drops the runs that the user or the budget stopped, and returns those that ended with an error. These may have met a
+   * bug, such as a node that spins, so no other run can take their place.
+   */
+  private takeUnfinished(): CampaignRun[] {
     const { record } = this;
-    const unfinished = record.runs.filter((run) => run.episodes !== undefined && isRepeatedByResume(run));
-    const failed = unfinished.filter((run) => !isInterrupted(run));
-    if (failed.length > 0) record.replaced = [...(record.replaced ?? []), ...failed];
-    record.runs = record.runs.filter((run) => !unfinished.includes(run));
+    const isUnfinished = (run: CampaignRun) => run.episodes !== undefined && isRepeatedByResume(run);
+    record.runs = record.runs.flatMap((run) => {
+      if (!isUnfinished(run) || !isInterrupted(run)) return [run];
+      // If the stopped run was a repetition, the run with the error comes back.
+      const place = record.replaced?.findLastIndex(({ title }) => title === run.title) ?? -1;
+      return (place >= 0 && record.replaced?.splice(place, 1)) || [];
+    });
+    return record.runs.filter(isUnfinished);
+  }
+
+  /** Makes a stored run again, with the same seed and faults. */
+  private repeating({ runId, title, judgesService }: CampaignRun): Turn {
+    const request = async (): Promise<RunRequest> => {
+      const folder = new RunFolder(join(this.hunt.environment.store.path, runId));
+      const options = optionsToRepeat(await folder.readRecord());
+      return { title, options, judgesService, keeps: 'always', endsEarly: true, playsAllEpisodes: true };
+    };
+    return this.gathering({ propose: oneRun(request), learn() {} }, title);
+  }
+
+  /** Whether a run with this title has begun. One with excused slow service has no folder, and is among the varied runs. */
+  private hasBegun(title: string): boolean {
+    const { runs, varied = [] } = this.record;
+    return this.running.has(title) || [...runs, ...varied].some((run) => run.title === title);
   }
 
   /** The number of the hunt's runs after which each classic has had its turn. */
@@ -142,9 +172,7 @@ export class EpisodeGathering {
       this.isOver = true;
     };
     const counted = (turn: Turn, title: string): Turn =>
-      record.runs.some((run) => run.title === title)
-        ? { ...turn, propose: () => undefined }
-        : this.gathering(turn, title);
+      this.hasBegun(title) ? { ...turn, propose: () => undefined } : this.gathering(turn, title);
     return {
       async *next() {
         let { done, value } = await turns.next();
@@ -158,6 +186,11 @@ export class EpisodeGathering {
   /** Runs that play just what the evidence lacks. */
   private async *scripted(): Turns {
     const { record, needs, hunt } = this;
+    const possible = await hunt.drawer.possibleClassics();
+    const { classics } = record;
+    // The first run may have shown that the cluster has no leader.
+    if (classics)
+      classics.impossible = classics.unplayed.filter((name) => possible.every((each) => each.name !== name));
     for (const script of await scriptsFor(lackOf(needs, record), hunt.drawer, EPISODES_IN_A_RUN)) {
       if (!this.hasEnded()) yield this.turnOf(script);
     }
@@ -168,7 +201,7 @@ export class EpisodeGathering {
     const where = `${needs.backend}${record.shard ? `, shard ${record.shard.index}` : ''}`;
     const titleOf = (number: number) => `${label}${number > 1 ? ` ${number}` : ''} (${where})`;
     let number = 1;
-    while (this.running.has(titleOf(number)) || record.runs.some(({ title }) => title === titleOf(number))) number++;
+    while (this.hasBegun(titleOf(number))) number++;
     const title = titleOf(number);
     let names: readonly (string | undefined)[] = [];
     const request = async (): Promise<RunRequest> => {
@@ -178,15 +211,13 @@ export class EpisodeGathering {
     };
     const learn: Turn['learn'] = ([run]) => {
       const state = record.classics;
-      if (run === undefined || state === undefined) return;
+      if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
       const begun = names.slice(0, episodesIn(run.options));
       const isIdle = ({ name, kinds }: Script['classics'][number]) =>
         state.unplayed.includes(name) && kinds.every((kind) => !run.counts.faults[kind]?.confirmed);
       // A classic may wait in vain, as holds do in a program whose functions Assay cannot see.
-      for (const { name } of classics.filter(
-        (each) => run.verdict === 'valid' && begun.includes(each.name) && isIdle(each),
-      ))
-        record.leftOut.push(`${name} (its episode found no moment for the fault)`);
+      const idle = classics.filter((each) => begun.includes(each.name) && isIdle(each));
+      record.leftOut.push(...idle.map(({ name }) => foundNoMoment(name)));
       state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
     };
     return this.gathering({ propose: oneRun(request), learn }, title);
@@ -223,6 +254,7 @@ export class EpisodeGathering {
         if (run.verdict === 'unknown' && record.classics) record.classics.unplayed = unplayed;
         const listed = record.runs.find((each) => each.title === title);
         if (listed) listed.episodes = episodesOf(run.options);
+        this.onRun(run);
       },
     };
   }

@@ -8,6 +8,7 @@ import type {
   Shard,
 } from '../../../results/store/campaign-record.js';
 import { isOfShard } from '../../campaign.js';
+import { ALL_CLASSICS } from '../../drawing/classics.js';
 import { workloadNameOf } from './campaign-step.js';
 import { hardlyTested } from './operations-under-faults.js';
 
@@ -25,7 +26,9 @@ export interface Lack {
 
 type Gathered = Pick<CampaignRecord, 'plan' | 'runs' | 'classics' | 'shard'>;
 
-/** What the campaign still lacks. A shard needs only its share, and cannot know which classics the others have played. */
+const CLASSIC_NAMES = ALL_CLASSICS.map(({ name }) => name);
+
+/** What the campaign still lacks. A shard needs only its share. */
 export function lackOf(needs: Needs, { plan, runs, classics, shard }: Gathered): Lack {
   const valid = validRuns(needs, runs);
   const faults = (plan?.faults ?? []).filter(({ backend }) => backend === needs.backend);
@@ -33,8 +36,9 @@ export function lackOf(needs: Needs, { plan, runs, classics, shard }: Gathered):
   const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
   const episodesOf = (name: string) => sum(valid, (run) => (workloadNameOf(run) === name ? (run.episodes ?? 0) : 0));
   const kinds = faults.flatMap((each) => each.kinds);
+  const isUnplayed = (name: string) => classics?.unplayed.includes(name) && !classics.impossible.includes(name);
   return {
-    classics: shard ? [] : (classics?.unplayed.filter((name) => !classics.impossible.includes(name)) ?? []),
+    classics: shareOf(CLASSIC_NAMES, shard).filter(isUnplayed),
     kinds: shareOf(kinds, shard).filter((kind) => hardly.includes(kind) || confirmed(kind) < needs.faultsOfEachKind),
     nemeses: shareOf(needs.nemeses, shard).filter((name) => !valid.some((run) => nemesesOf(run).includes(name))),
     workloads: shareOf(needs.workloads, shard).filter((name) => episodesOf(name) < needs.episodesOfEachWorkload),
@@ -46,6 +50,20 @@ export function isMet({ episodes, ...lists }: Lack): boolean {
   return episodes === 0 && Object.values(lists).every(({ length }) => length === 0);
 }
 
+export function hasNewViolation({ runs }: Pick<CampaignRecord, 'runs'>): boolean {
+  return runs.some(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
+}
+
+/** The entry of `leftOut` for a classic whose episode was played, but injected none of its faults. */
+export function foundNoMoment(classic: string): string {
+  return `${classic} (its episode found no moment for the fault)`;
+}
+
+/** The classics that have such an entry. */
+export function idleClassics({ leftOut }: Pick<CampaignRecord, 'leftOut'>): string[] {
+  return CLASSIC_NAMES.filter((name) => leftOut.includes(foundNoMoment(name)));
+}
+
 function episodesNeeded({ episodes }: Needs, shard: Shard | undefined): number {
   return Math.ceil(episodes / (shard?.of ?? 1));
 }
@@ -55,11 +73,16 @@ function episodesPlayed(needs: Needs, runs: readonly CampaignRun[]): number {
 }
 
 /** Says what the runs have shown, or what they lack. */
-export function judgeNeeds(needs: Needs, record: Gathered & Pick<CampaignRecord, 'id' | 'budget'>): CampaignEvidence {
+export function judgeNeeds(
+  needs: Needs,
+  record: Gathered & Pick<CampaignRecord, 'leftOut' | 'budget'>,
+): CampaignEvidence {
   const lack = lackOf(needs, record);
   const played = episodesPlayed(needs, record.runs);
   if (isMet(lack)) {
-    const each = `each classic fault that the system allows, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
+    const idle = idleClassics(record);
+    const except = idle.length > 0 ? ` (except ${enumerated(idle)})` : '';
+    const each = `each classic fault that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
     return { verdict: 'valid', summary: `The valid runs played ${count(played, 'episode')}, with ${each}.` };
   }
   const list = (what: string, names: readonly string[]) => (names.length > 0 ? [`${what} (${enumerated(names)})`] : []);
@@ -75,7 +98,7 @@ export function judgeNeeds(needs: Needs, record: Gathered & Pick<CampaignRecord,
     summary: `Inconclusive. The valid runs still lack ${missing.join('; ')}.`,
     wayOut: record.budget?.isUsedUp
       ? 'The budget has run out. Continue the campaign with a longer --budget, or without one.'
-      : 'Read why the other runs are not valid. To make more runs, continue the campaign with --resume.',
+      : 'The report shows why any run was not valid. To make more runs, continue the campaign with --resume.',
   };
 }
 

@@ -28,11 +28,11 @@ export function testedSection({ runs }: CampaignRecord): Markup | undefined {
   const kinds = [...new Set(runs.flatMap(kindsIn))].sort((left, right) =>
     left === NO_FAULT ? 1 : right === NO_FAULT ? -1 : left.localeCompare(right),
   );
-  const bodies = distinct(runs, 'backend').map((backend) => {
+  const bodies = distinct(runs.map(({ backend }) => backend)).map((backend) => {
     const ofBackend = runs.filter((run) => run.backend === backend);
-    const workloads = distinct(ofBackend, 'workload');
+    const workloads = distinct(ofBackend.map(rowOf));
     const rows = workloads.map((workload, index) => {
-      const own = ofBackend.filter((run) => run.workload === workload);
+      const own = ofBackend.filter((run) => rowOf(run) === workload);
       return html`<tr>${index === 0 ? html`<th scope="rowgroup" rowspan="${workloads.length}">${backend}</th>` : undefined}<th scope="row">${workload}</th>${kinds.map((kind) => cellOf(own.filter((run) => kindsIn(run).includes(kind))))}</tr>`;
     });
     return html`<tbody>${rows}</tbody>`;
@@ -55,6 +55,11 @@ function kindsIn(run: CampaignRun): string[] {
   return kinds.length > 0 ? kinds : [NO_FAULT];
 }
 
-function distinct(runs: readonly CampaignRun[], field: 'backend' | 'workload'): string[] {
-  return [...new Set(runs.map((run) => run[field]))];
+/** Runs with episodes draw their workload's options, so they share a row by its name. */
+function rowOf({ workload, episodes }: CampaignRun): string {
+  return episodes === undefined ? workload : workload.replace(/:.*/, '');
+}
+
+function distinct(names: readonly string[]): string[] {
+  return [...new Set(names)];
 }
