@@ -86,7 +86,7 @@ export class GuestStory {
     if (event.kind === 'invoke' || event.kind === 'fault') this.startUs ??= event.timeUs;
     if (event.kind !== 'fault' || event.phase !== 'inject') return;
     const { fault, timeUs: confirmedUs, beganUs: timeUs = confirmedUs } = event;
-    for (const { repetitions } of [this.messages, this.lines]) repetitions.disturb();
+    for (const { repetitions } of [this.messages, this.lines]) repetitions.disturb(timeUs);
     if (!hasTrait(fault.kind, 'kills')) return;
     for (const node of nodesOf(fault)) {
       const step = this.latestSteps.get(node);
@@ -135,7 +135,7 @@ export class GuestStory {
       ...this.lines
         .unusual()
         .filter(isRelevant)
-        .filter(({ timeUs }) => timeUs >= startUs)
+        .filter(({ timeUs, kind }) => timeUs >= startUs && !this.lines.repetitions.isRoutine(kind, endUs))
         // Skip the line that the story's last step quotes, such as a panic.
         .filter(({ content }) => !isQuoted(String(content), anomaly))
         .slice(-MOST.lines)

@@ -22,21 +22,26 @@ const LEAST_SHARE = 1 / 20;
 
 /** Finds what nodes began to do after a fault, and then did again and again. That is how a stuck cluster looks. */
 export class Repetitions {
-  private isDisturbed = false;
+  private disturbedUs: Micros | undefined;
   private readonly healthy = new Map<string, number>();
   private readonly later = new Map<string, { readonly first: Sign; readonly timesUs: Micros[] }>();
   private lastUs: Micros = 0;
 
   /** Call when a fault begins. */
-  disturb(): void {
-    this.isDisturbed = true;
+  disturb(timeUs: Micros): void {
+    this.disturbedUs ??= timeUs;
+  }
+
+  /** Whether a fault had begun by `endUs`, and the cluster had shown such signs often before that. */
+  isRoutine(kind: string, endUs: Micros): boolean {
+    return (this.disturbedUs ?? Number.POSITIVE_INFINITY) <= endUs && (this.healthy.get(kind) ?? 0) >= OFTEN;
   }
 
   add(sign: Sign): void {
     const { node, kind, timeUs } = sign;
     const key = `${node} ${kind}`;
     this.lastUs = timeUs;
-    if (!this.isDisturbed) this.healthy.set(kind, (this.healthy.get(kind) ?? 0) + 1);
+    if (this.disturbedUs === undefined) this.healthy.set(kind, (this.healthy.get(kind) ?? 0) + 1);
     else if (this.later.has(key)) this.later.get(key)?.timesUs.push(timeUs);
     else this.later.set(key, { first: sign, timesUs: [timeUs] });
   }

@@ -137,3 +137,16 @@ it('a story of guests with a few steps too many joins the closest, and a long on
   ]);
   expect([5, 7, 20].map((faults) => storyOf(faults).length)).toEqual([11, 12, 41]);
 });
+
+it('a story leaves out the lines that a node had logged often before the first fault', () => {
+  const linesWith = (events: readonly RunEvent[]) => {
+    const witness = new GuestStory();
+    for (const [at, line] of ['request', 'snapshot', 'request', 'done', 'request'].entries())
+      witness.onLogLine(at * SECOND, 'n1', line);
+    events.forEach(witness.onEvent);
+    return witness.tell({ kind: 'r', title: 't', story: [], operations: [], toUs: 9e6 }).map(({ text }) => text);
+  };
+  const pause = faultsFrom(0, 1, { kind: 'pause', nodes: ['n1'] });
+  expect(linesWith(pause)).toEqual(['n1 logs “snapshot”', 'n1 logs “done”']);
+  expect(linesWith([])).toContain('n1 logs “request”');
+});
