@@ -113,7 +113,7 @@ function failingRun<Options extends RunOptions>(
     scheduled: recorder.scheduled(withDefaultsOf(options, record.options), failure, record.facts.programHash),
     operations: recorder.operationsUntil(atUs),
     involved: {
-      ...recorder.involvedBy(finding?.anomaly.operations ?? [], options.schedule?.operations),
+      ...recorder.involvedBy(finding?.anomaly.operations ?? [], options.schedule?.operations, atUs),
       episodesUs: record.episodeStartsUs?.map((timeUs) => timeUs - recorder.startUs),
     },
   };

@@ -1,10 +1,15 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { STANDSTILL_US } from '../../results/story/standstill.js';
 import type { FailingRun } from './attempt.js';
-import { endedAt, episodeStarts, SHORTEST_US, untilViolation, without } from './involved.js';
+import { endedAt, episodeStarts, shortestMs, untilViolation, without } from './involved.js';
+
+type Nemesis = RunOptions['nemeses'][number];
+
+/** A function may seldom run, and a round waits for it about as long as its interval. */
+const AIMED_INTERVAL = '2000ms';
 
 /** A further hunt without episodes lasts this many times as long as the faults that it stands for. */
 const HUNTED_LENGTH = 2;
@@ -69,7 +74,7 @@ export class FailingEpisodes {
     const [first] = this.involved();
     const run =
       this.isStandstill || first === undefined
-        ? endedAt(this.whole, this.isStandstill ? Math.min(firstUs, SHORTEST_US) : firstUs)
+        ? endedAt(this.whole, this.isStandstill ? Math.min(firstUs, usFromMs(shortestMs(this.whole))) : firstUs)
         : this.played(this.before(this.last + 1).slice(first));
     return { ...run, schedule: { ...run.schedule, faults: [] } };
   }
@@ -90,15 +95,38 @@ export class FailingEpisodes {
           .filter((nemesis) => episodeOf(nemesis) === numbers[episode])
           .map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
       );
-      return nemeses.length > 0 ? { ...options, nemeses } : undefined;
+      return nemeses.length > 0 ? { ...options, nemeses, timeLimitMs: shortestMs(options) } : undefined;
     }
     const { schedule, timeLimitMs: playedMs } = this.played(kept);
     const nemeses = offered.filter(
       (nemesis) => episodeOf(nemesis) === 0 && schedule.faults.some((each) => each.nemesis === nemesis.name),
     );
-    const timeLimitMs = Math.max(HUNTED_LENGTH * playedMs, msFromUs(SHORTEST_US));
+    const timeLimitMs = Math.max(HUNTED_LENGTH * playedMs, shortestMs(options));
     const isShorter = timeLimitMs < this.whole.timeLimitMs;
     return nemeses.length > 0 && isShorter ? { ...options, nemeses, timeLimitMs } : undefined;
+  }
+
+  /**
+   * A short hunt whose faults wait for a function that is suspected, where the failing run drew one function after another.
+   * Undefined if it did not.
+   *
+   * @param number from 0. The suspects take turns, with one round each at first, and then with two.
+   */
+  aimed(number: number): RunOptions | undefined {
+    const { suspects = [] } = this.failing.involved;
+    const suspect = suspects[number % suspects.length];
+    const run = suspect && this.hunted([Math.max(0, this.at(suspect.fromUs))]);
+    const isDrawn = ({ options }: Nemesis) => options.at === 'any' || options.at === 'rare';
+    if (!run?.nemeses.some(isDrawn)) return undefined;
+    const rounds = number < suspects.length ? '1' : '2';
+    const changeOf = (nemesis: Nemesis) =>
+      isDrawn(nemesis)
+        ? { at: suspect?.function, rounds, interval: AIMED_INTERVAL }
+        : nemesis.options.cue === 'hold' && { rounds };
+    return {
+      ...run,
+      nemeses: run.nemeses.map((each) => ({ ...each, options: { ...each.options, ...changeOf(each) } })),
+    };
   }
 
   /** The episodes that had a fault of one of these nemeses. */

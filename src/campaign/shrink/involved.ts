@@ -1,5 +1,6 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { isOnOtherKey } from './schedule-recorder.js';
@@ -13,8 +14,12 @@ type Failing = Candidate<ScheduledRun>;
 /** How long the load goes on after the violation, because it may come a little later in the smaller run. */
 const MARGIN_US = usFromMs(300);
 
-/** A system may refuse a run that ends within a few of its election timeouts. */
-export const SHORTEST_US = usFromMs(5000);
+const SHORTEST_MS = 5000;
+
+/** A system may refuse a run that ends within its election timeout. The clients' timeout is longer than that. */
+export function shortestMs({ timeLimitMs, operationTimeoutMs }: RunOptions): number {
+  return Math.min(timeLimitMs, Math.max(SHORTEST_MS, operationTimeoutMs));
+}
 
 /** Ends the load with the violation, if that saves a good part of it. */
 export const endAtViolation: Simplification<ScheduledRun> = {
@@ -109,8 +114,8 @@ export function without(
   return longEnough(withoutTime(withSchedule(run, { faults, ...roles }), fromUs, toUs), run);
 }
 
-function longEnough(shorter: ScheduledRun, { timeLimitMs }: ScheduledRun): ScheduledRun {
-  return { ...shorter, timeLimitMs: Math.max(shorter.timeLimitMs, Math.min(timeLimitMs, SHORTEST_US / 1000)) };
+function longEnough(shorter: ScheduledRun, run: ScheduledRun): ScheduledRun {
+  return { ...shorter, timeLimitMs: Math.max(shorter.timeLimitMs, shortestMs(run)) };
 }
 
 /** Undefined if that leaves out nothing, or the violation names no operation. */

@@ -23,6 +23,8 @@ export interface Involved {
   readonly keys: readonly string[];
   /** The drawn operations on other keys, by their numbers in the schedule. */
   readonly onOtherKeys: readonly number[];
+  /** The faults that began at a function and met one of the violation's operations, or else the last that began at one. */
+  readonly suspects?: readonly { readonly fromUs: Micros; readonly function: string }[];
   /** When the last operation succeeded, or 0. */
   readonly servedUntilUs: Micros;
   /** When each episode began. Absent if the run played none, or did not record that. */
@@ -30,6 +32,11 @@ export interface Involved {
   /** Each node that began to lead, oldest first. */
   readonly leaders: readonly { readonly fromUs: Micros; readonly node: NodeId }[];
 }
+
+const MOST_SUSPECTS = 3;
+
+/** An operation that was invoked so shortly before a hold may be the one whose thread is held. */
+const HELD_WITHIN_US = usFromMs(50);
 
 export function isOnOtherKey({ key }: Operation, keys: Involved['keys']): boolean {
   return keys.length > 0 && key !== undefined && !keys.includes(key);
@@ -77,18 +84,29 @@ export class ScheduleRecorder {
     return this.dueUs.filter((atUs) => atUs <= untilUs).length;
   }
 
-  /** @param listed the operations of the run's schedule, if it had a list */
-  involvedBy(operations: readonly OperationRef[], listed: Schedule['operations']): Involved {
+  /**
+   * @param listed the operations of the run's schedule, if it had a list
+   * @param atUs when the violation became provable, from the start of the load
+   */
+  involvedBy(operations: readonly OperationRef[], listed: Schedule['operations'], atUs: Micros): Involved {
     const { invocations, startUs } = this;
     const own = invocations.filter(({ process, timeUs }) =>
       operations.some((each) => each.process === process && each.invokeUs === timeUs),
     );
     const keys = own.some(({ key }) => key === undefined) ? [] : own.map(({ key = '' }) => key);
     const entries = listed ?? this.operations();
+    const aimed = this.timeline.faults({ toUs: startUs + atUs }).filter(({ inject }) => inject.at);
+    const met = aimed.filter(({ fromUs, toUs }) =>
+      own.some(({ timeUs }) => fromUs - HELD_WITHIN_US <= timeUs && timeUs <= toUs),
+    );
     return {
       invokedUs: own.map(({ timeUs }) => timeUs - startUs),
       clients: new Set(own.map(({ process }) => process)).size,
       keys,
+      suspects: (met.length > 0 ? met : aimed)
+        .slice(-MOST_SUSPECTS)
+        .reverse()
+        .map(({ fromUs, inject }) => ({ fromUs: fromUs - startUs, function: inject.at?.function ?? '' })),
       servedUntilUs: Math.max(0, this.servedUs - startUs),
       onOtherKeys: invocations.flatMap((each, place) =>
         isOnOtherKey(each, keys) ? (entries[place]?.number ?? []) : [],

@@ -18,12 +18,16 @@ const NEAR = 4;
 /** A long try must leave time for the short ones that follow: it may take this share of what is left. */
 const LONG_SHARE = 1 / 3;
 
+/** With more faults in one episode, a hunt that is aimed at one of them is faster than leaving them out by halves. */
+const MANY_FAULTS = 8;
+
 /** How many runs a further hunt makes. */
 const HUNTED_RUNS = 6;
 
 /** Searches the episodes of a failing run for the few that its failure needs. */
 export class ShortRuns {
   private huntedRuns = 0;
+  private aimedRuns = 0;
 
   constructor(
     private readonly episodes: FailingEpisodes,
@@ -34,9 +38,11 @@ export class ShortRuns {
   async first(): Promise<Short> {
     const { episodes, tries } = this;
     const alone = episodes.lastOnes(1);
+    const failing = await this.played('the failing episode alone', alone);
+    if (failing) return (failing.options.schedule.faults.length > MANY_FAULTS && (await this.aimed())) || failing;
     return (
-      (await this.played('the failing episode alone', alone)) ??
       (await this.tried('no fault at all', episodes.faultless())) ??
+      (await this.aimed()) ??
       (await this.hunted(alone)) ??
       (await this.played('the episodes of the violation', episodes.involved())) ??
       (await this.played('the last episodes', episodes.lastOnes(2))) ??
@@ -54,10 +60,22 @@ export class ShortRuns {
    */
   async huntedAgain(names?: readonly string[]): Promise<Short> {
     const { episodes, tries } = this;
+    const aimed = await this.aimed();
+    if (aimed) return aimed;
     const own = names ? episodes.having(names) : episodes.lastOnes(NEAR);
     for (let run = 0; run < HUNTED_RUNS && tries.mayContinue(); run++) {
       const options = episodes.hunted(own.slice(-1 - (run % 3)), names);
       const short = options && (await this.asSchedule(independent(options, ++this.huntedRuns)));
+      if (short) return short;
+    }
+    return undefined;
+  }
+
+  /** A schedule loses a race as soon as its function runs at another time. A nemesis waits for it, and brings its operations. */
+  private async aimed(): Promise<Short> {
+    for (let run = 0; run < HUNTED_RUNS && this.tries.mayContinue(); run++) {
+      const options = this.episodes.aimed(this.aimedRuns++);
+      const short = options && (await this.asSchedule(independent(options, this.aimedRuns)));
       if (short) return short;
     }
     return undefined;

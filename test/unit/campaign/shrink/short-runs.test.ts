@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FailingRun } from '../../../../src/campaign/shrink/attempt.js';
 import { FailingEpisodes } from '../../../../src/campaign/shrink/episodes.js';
+import { ScheduleRecorder } from '../../../../src/campaign/shrink/schedule-recorder.js';
 import { ShortRuns, type ShortTries } from '../../../../src/campaign/shrink/short-runs.js';
 import { robustStandIn } from '../../../../src/campaign/shrink/shrink-guests.js';
 import { ShrinkTime } from '../../../../src/campaign/shrink/shrink-time.js';
@@ -105,6 +106,29 @@ it('short hunts with other seeds take the place of long tries for which the time
   const { tried, kept } = await searched(failingWith('abcdefgh'), /hunt fgh|FGH/, 10_000);
   expect(tried.slice(tried.indexOf('efgh') + 1)).toEqual(['hunt h 2', 'hunt gh 3', 'hunt fgh 4', 'FGH']);
   expect(kept).toBe('FGH');
+});
+
+it('a race is hunted at the functions of the holds that met its operations', async () => {
+  const found = failingWith('abc');
+  const nemeses = found.options.nemeses.map((each) => ({
+    ...each,
+    options: { ...each.options, at: 'any', rounds: '30' },
+  }));
+  const recorder = new ScheduleRecorder();
+  for (const [id, name] of ['apply', 'capture', 'tick'].entries()) {
+    const [timeUs, probe] = [(10 * id + 2) * SECOND, { confirmed: true, detail: '' }];
+    const at = { node: 'n1', function: name, entry: 1, sinceUs: timeUs };
+    const hold = { kind: 'fault', id, nemesis: 'stall', fault: { kind: 'pause', nodes: ['n1'] }, probe, at } as const;
+    recorder.observe({ ...hold, phase: 'inject', timeUs });
+    recorder.observe({ kind: 'invoke', process: id, f: 'write', timeUs: timeUs + 1 });
+    recorder.observe({ ...hold, phase: 'heal', timeUs: timeUs + SECOND });
+  }
+  const { suspects = [] } = recorder.involvedBy([{ process: 1, invokeUs: 12 * SECOND + 1 }], undefined, found.atUs);
+  const race = { ...found, options: { ...found.options, nemeses }, involved: { ...found.involved, suspects } };
+  expect(new FailingEpisodes(race).aimed(0)?.nemeses).toMatchObject([
+    { name: 'b', options: { at: 'capture', rounds: '1' } },
+  ]);
+  expect((await searched(race, /hunt b 3|B/)).tried).toEqual(['c', '', 'hunt b 2', 'hunt b 3', 'B']);
 });
 
 it('a further hunt has only the nemeses that are named', () => {
