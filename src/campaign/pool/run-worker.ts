@@ -29,6 +29,7 @@ export interface AttemptJob extends Pick<Job, 'plugins' | 'untilMs' | 'port'> {
   readonly failure: Failure;
   readonly limits: Pick<RunLimits, 'afterLoadUs' | 'repeats'>;
   readonly needsOnlyVerdict: boolean | undefined;
+  readonly orElse: Failure | undefined;
   readonly traces: RunRequest['traces'];
   /** The folder of all results, if the run is to be stored. */
   readonly results: string | undefined;
@@ -72,7 +73,7 @@ function endOf({ port, untilMs }: Job | AttemptJob): { signal: AbortSignal; left
 }
 
 async function tryCandidate(job: AttemptJob): Promise<Attempted> {
-  const { options, failure, plugins, limits, needsOnlyVerdict, traces, results, port } = job;
+  const { options, failure, plugins, limits, needsOnlyVerdict, orElse, traces, results, port } = job;
   const { signal, leftMs } = endOf(job);
   const catalogue = await catalogueOf(plugins);
   let stored: RunRecord | undefined;
@@ -80,6 +81,7 @@ async function tryCandidate(job: AttemptJob): Promise<Attempted> {
     signal,
     limits: { ...limits, leftMs },
     needsOnlyVerdict,
+    orElse,
     catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
     ...(results !== undefined && { store: new ResultsStore(results) }),
     onProgress: (progress) => port?.postMessage(progress satisfies News),

@@ -45,6 +45,8 @@ export interface FailingRun<Options extends RunOptions = RunOptions> {
 }
 
 export interface AttemptEnvironment extends TrialEnvironment {
+  /** Another failure, for which the run is returned if it has only that. */
+  readonly orElse?: Failure | undefined;
   /** Called with each run that was stored, whether or not it shows the failure. */
   readonly onStored?: (record: RunRecord) => void;
 }
@@ -76,11 +78,12 @@ export async function attempt<Options extends RunOptions>(
     signs?.save(record, store);
     environment.onStored?.(record);
   }
-  const run = failingRun(options, record, failure, recorder);
+  const shown = [failure, environment.orElse].find((each) => each && showsFailure(record, each));
   // A run with an error does not count, with one exception: it found a violation before a guest began to loop forever
   // (`spun`). That violation is as reproducible as any other in a simulated run.
   const isJudged = !record.error || (record.error.code === 'spun' && record.verdict === 'invalid');
-  if (!isJudged || !showsFailure(record, failure)) return undefined;
+  if (!isJudged || !shown) return undefined;
+  const run = failingRun(options, record, shown, recorder);
   return { ...run, simplifiable: simplifiableOf(draws, recorder.startUs + run.atUs) };
 }
 

@@ -3,6 +3,7 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { STANDSTILL_US } from '../../results/story/standstill.js';
+import type { Failure } from '../../results/verdict/failure.js';
 import type { FailingRun } from './attempt.js';
 import { endedAt, episodeStarts, shortestMs, untilViolation, without } from './involved.js';
 
@@ -25,11 +26,13 @@ export class FailingEpisodes {
   readonly last: number;
   /** Whether the violation is a lack of progress, which needs no later episode to show. */
   readonly isStandstill: boolean;
+  readonly failure: Failure;
   private readonly startsUs: readonly Micros[];
 
   constructor(private readonly failing: FailingRun) {
     const { scheduled, involved, failure } = failing;
     this.isStandstill = LIVENESS_CHECKS.includes(failure.checker);
+    this.failure = failure;
     this.whole = untilViolation({ ...failing, options: scheduled });
     const { faults } = this.whole.schedule;
     this.startsUs = (involved.episodesUs ?? episodeStarts(faults)).filter(

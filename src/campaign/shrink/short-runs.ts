@@ -1,8 +1,10 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import { closest, independent } from '../changed/nearby.js';
+import { independent } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { FailingEpisodes } from './episodes.js';
+import { relatedFailure } from './related-failure.js';
+import { withSchedule } from './simpler-schedules.js';
 import type { Tries } from './tries.js';
 
 // A run of guests is costly, so shrinking first looks for a short run with the same failure.
@@ -24,10 +26,14 @@ const MANY_FAULTS = 8;
 /** How many runs a further hunt makes. */
 const HUNTED_RUNS = 6;
 
+/** Once so many short runs have shown the related failure, and none the failure itself, that one is shrunk. */
+const RELATED_RUNS = 2;
+
 /** Searches the episodes of a failing run for the few that its failure needs. */
 export class ShortRuns {
   private huntedRuns = 0;
   private aimedRuns = 0;
+  private relatedRuns = 0;
 
   constructor(
     private readonly episodes: FailingEpisodes,
@@ -117,12 +123,30 @@ export class ShortRuns {
   }
 
   private async asSchedule(options: RunOptions): Promise<Short> {
-    const found = await this.tries.firstFailing([options], { each: 1 });
-    return found && (await this.tried('a short hunt', new FailingEpisodes(found).whole, 2));
+    const found = await this.tries.firstFailing([options], { each: 1, orElse: relatedFailure(this.episodes.failure) });
+    return found && (await this.repeated('a short hunt', found));
   }
 
-  private async tried(name: string, run: ScheduledRun, each = 1): Promise<Short> {
-    const failing = await this.tries.firstFailing([run], { each, timings: closest });
+  private async tried(name: string, run: ScheduledRun): Promise<Short> {
+    const { failure } = this.episodes;
+    const failing = await this.tries.firstFailing([run], { each: 1, orElse: relatedFailure(failure) });
+    const isRelated = failing && failing.failure.rule !== failure.rule;
+    return isRelated ? await this.repeated(name, failing) : this.kept(name, failing);
+  }
+
+  /**
+   * Plays the schedule of a run, first only up to its violation. Without the later operations, the related failure often
+   * becomes the wanted one.
+   */
+  private async repeated(name: string, found: FailingRun): Promise<Short> {
+    const { failure } = this.episodes;
+    const { whole } = new FailingEpisodes(found);
+    const mayStay = found.failure.rule === failure.rule || ++this.relatedRuns >= RELATED_RUNS;
+    const runs = [withSchedule(whole, { shows: failure }), ...(mayStay ? [whole, found.scheduled] : [])];
+    return this.kept(name, await this.tries.firstFailing(runs, { each: 1 }));
+  }
+
+  private kept(name: string, failing: Short): Short {
     return failing && this.tries.fits(failing) ? this.tries.keep(name, failing) : undefined;
   }
 }

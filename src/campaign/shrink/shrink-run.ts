@@ -4,7 +4,7 @@ import { mostlyWaits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
-import { sameFailure } from '../../results/verdict/failure.js';
+import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
@@ -13,6 +13,7 @@ import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isConfirmed } from '../repeats.js';
 import { attempt, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
+import { describeRelated } from './related-failure.js';
 import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';
 import type { ShrinkTime } from './shrink-time.js';
 import { type ShrinkEnvironment, type Simplification, type Stage, shrink, type Unfinished } from './shrinker.js';
@@ -197,7 +198,7 @@ export async function shrinkSchedule(
       : await shrink([exact, schedules.withAllOperations(exact)], failure, SIMULATED_SCHEDULE, limited);
     const isFirstStory = areGuests && exact.lean && !isShort(found);
     if (!isFirstStory && simulated?.simplifiable?.some(({ choices }) => choices > 0))
-      return await shrink([simulated.options], failure, VALUES, limited, simulated);
+      return await shrink([simulated.options], simulated.failure, VALUES, limited, simulated);
     if (simulated || backend === scheduled.backend) return simulated;
   }
   const real = [schedules.withAllOperations(scheduled)] as const;
@@ -241,15 +242,20 @@ export async function stored(
 }
 
 /**
- * A sentence that says why the failure is left with a long run. Undefined if it is not.
+ * Says why the failure is left without a short run. Undefined if it has one.
  *
  * @param best the smallest run that showed it again
  */
-export function whyGivenUp(best: FailingRun | undefined, why: Unfinished | undefined): string | undefined {
+export function whyGivenUp(
+  wanted: Failure,
+  best: FailingRun | undefined,
+  why: Unfinished | undefined,
+): string | undefined {
   if (!best) {
     const reason = why === 'budget' ? 'its time ended before any schedule had shown' : 'no schedule showed';
     return `Shrinking gave up: ${reason} the failure again.`;
   }
+  if (best.failure.rule !== wanted.rule) return describeRelated(wanted, best.failure);
   const { options, record } = best;
   if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;

@@ -78,7 +78,7 @@ export class ShrinkThreads {
   private async onThread(
     options: RunOptions,
     failure: Failure,
-    { catalogue, store, signal, limits, needsOnlyVerdict, onProgress = () => {} }: AttemptEnvironment,
+    { catalogue, store, signal, limits, needsOnlyVerdict, orElse, onProgress = () => {} }: AttemptEnvironment,
   ): Promise<Attempted | undefined> {
     const plugins = pluginFilesOf(options, catalogue);
     if (plugins === undefined) return undefined;
@@ -92,7 +92,7 @@ export class ShrinkThreads {
     signal.addEventListener('abort', stop);
     try {
       return await this.threads.run(
-        { ...job, needsOnlyVerdict, limits: { afterLoadUs: limits?.afterLoadUs, repeats: limits?.repeats } },
+        { ...job, needsOnlyVerdict, orElse, limits: { afterLoadUs: limits?.afterLoadUs, repeats: limits?.repeats } },
         { transferList: [port], ...(!store && { signal: AbortSignal.any([signal, this.closed.signal]) }) },
       );
     } catch {

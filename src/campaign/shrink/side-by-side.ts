@@ -38,12 +38,12 @@ export async function attemptWhenFree<Options extends RunOptions>(
   environment: SideBySideEnvironment,
   upcoming: readonly Options[] = [],
 ): Promise<{ readonly run: FailingRun<Options> | undefined } | undefined> {
-  const { catalogue, signal, limits, headroom, threads, hasTime, onProgress = () => {} } = environment;
+  const { catalogue, signal, limits, headroom, threads, hasTime, orElse, onProgress = () => {} } = environment;
   const traits = traitsOf(options.backend, catalogue);
   const { replayable } = traits;
   const perform = async () => {
     if (signal.aborted || hasTime?.() === false) return undefined;
-    const own = replayable ? { catalogue, signal, limits, onProgress } : environment;
+    const own = replayable ? { catalogue, signal, limits, orElse, onProgress } : environment;
     const run = await (replayable && threads
       ? threads.attempt(options, upcoming, failure, own)
       : attempt(options, failure, own));

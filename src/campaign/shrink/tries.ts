@@ -1,9 +1,10 @@
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { type MeasuringPlan, measure, type Try } from '../changed/measure.js';
 import { independent, type Timings, unchanged } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
+import { relatedFailure } from './related-failure.js';
 import { attemptWhenFree, type SideBySideEnvironment, widthOf } from './side-by-side.js';
 import { sizeOf } from './size.js';
 
@@ -37,6 +38,8 @@ interface Retries<Options extends RunOptions> {
   readonly wereTried?: boolean;
   /** Default: `independent`. */
   readonly timings?: Timings | undefined;
+  /** Another failure, whose runs are returned too. */
+  readonly orElse?: Failure | undefined;
   /** The candidates whose turn comes if none of these fails. */
   readonly later?: readonly Options[];
 }
@@ -88,13 +91,13 @@ export class Tries {
    */
   async firstFailing<Options extends RunOptions>(
     candidates: readonly Options[],
-    { each, wereTried = false, timings = independent, later = [] }: Retries<Options>,
+    { each, wereTried = false, timings = independent, later = [], orElse }: Retries<Options>,
   ): Promise<FailingRun<Options> | undefined> {
     const numberAfter = (more: number) => (wereTried ? this.runs + more + 1 : 0);
     const retry = (run: Options, from: number, mostTries: number, next: readonly Options[], width = 1) => {
       const upcoming = next.slice(0, this.environment.threads?.ahead ?? 0);
       const following = upcoming.map((other, place) => timings(other, numberAfter(mostTries * (place + 1))));
-      return this.failingOf(run, { timings, from, mostTries, width }, following);
+      return this.failingOf(run, { timings, from, mostTries, width }, following, orElse);
     };
     if (this.width > 1) {
       const width = Math.max(1, Math.floor(this.width / candidates.length));
@@ -148,8 +151,12 @@ export class Tries {
     run: Options,
     plan: Omit<MeasuringPlan<Options, Played<Options>>, 'play' | 'ahead'>,
     following: readonly Options[] = [],
+    orElse?: Failure,
   ): Promise<FailingRun<Options>[]> {
-    const environment = { ...this.environment, hasTime: this.mayContinue };
+    const environment = { ...this.environment, hasTime: this.mayContinue, orElse };
+    // Once the schedules show the related failure, that is the one to keep.
+    const related = relatedFailure(this.failure);
+    const failure = related && sameFailure(related, run.schedule?.shows) ? related : this.failure;
     const { played } = await measure<Options, Played<Options>>(run, {
       ...plan,
       ahead: environment.threads?.ahead ?? 0,
@@ -157,7 +164,7 @@ export class Tries {
         const isCostly = this.isReplayable && hasGuests(options, environment.catalogue);
         const key = isCostly ? JSON.stringify(options) : undefined;
         if (key !== undefined && this.missed.has(key)) return { outcome: 'missed', run: undefined };
-        const made = await attemptWhenFree(options, this.failure, environment, [...upcoming, ...following]);
+        const made = await attemptWhenFree(options, failure, environment, [...upcoming, ...following]);
         if (!made) return undefined;
         this.runs++;
         if (made.run) this.failed++;

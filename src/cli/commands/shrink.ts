@@ -177,7 +177,7 @@ export function addShrink(program: Command, session: Session): void {
           session.note(`The shrunk run was not compared with valid runs: ${messageOf(error)}.`),
         );
       }
-      const gaveUp = divergence ? undefined : whyGivenUp(smallest && end.best, end.why);
+      const gaveUp = divergence ? undefined : whyGivenUp(found.failure, smallest && end.best, end.why);
       const unshrunk = smallest ? undefined : keep({ ...found, options: found.scheduled });
       if (smallest) printRun(smallest, shrunk, session);
       if (end.skipsLastPhase)

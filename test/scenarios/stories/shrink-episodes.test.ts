@@ -64,3 +64,22 @@ it('the tries of a stuck cluster wait only briefly for it, and the last one as l
   expect(steps.at(-1)).toEqual(['the whole time for recovery', 1, 33_000]);
   expect(best.record.story?.at(-1)).toContain('within 33.00 s');
 });
+
+it('a try gives its run for another failure only if that is asked for', async () => {
+  const [lost, stale] = ['lost-write', 'stale-read'].map((rule) => ({ rule, checker: 'linearizability' })) as [
+    Failure,
+    Failure,
+  ];
+  const options = runOptions({
+    system: 'raft',
+    systemOptions: { reads: 'follower' },
+    nodes: 3,
+    timeLimitMs: 1500,
+    seed: 1,
+    nemeses: [],
+  });
+  const tries = new Tries('sim', lost, UNLIMITED, environment);
+  expect(await tries.firstFailing([options], { each: 1 })).toBeUndefined();
+  const found = await tries.firstFailing([options], { each: 1, orElse: stale });
+  expect((await tries.firstFailing([found?.scheduled ?? options], { each: 1 }))?.failure).toMatchObject(stale);
+});

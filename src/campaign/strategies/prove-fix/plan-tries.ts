@@ -79,5 +79,7 @@ async function shrunkFirst(
     limits: { leftMs: budget.leftMs },
     onProgress: (progress) => onProgress?.(progress, { number: 1, of: 0, title: `shrinking ${nameOf(failure)}` }),
   }).finally(() => threads?.close());
-  return story && (await failureInRun(store.open(story.runId), failure)).options;
+  const shrunk = story && (await failureInRun(store.open(story.runId), failure));
+  // The tries look for this failure, so a run that was shrunk to a related one does not serve.
+  return shrunk && shrunk.failure.rule === failure.rule ? shrunk.options : undefined;
 }

@@ -51,7 +51,9 @@ export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise
   const record = await folder.readRecord();
   const { schedule } = record.options;
   const shown = schedule?.shows && showsFailure(record, schedule.shows) ? schedule.shows : firstFailureOf(record);
-  const failure = wanted ?? (shown as Failure);
+  // A run may have been shrunk to a related failure.
+  const isReplaced = wanted && shown && schedule && !showsFailure(record, wanted);
+  const failure = (!isReplaced && wanted) || (shown as Failure);
   const { programHash } = record.facts;
   const own = relocated(storedOptions({ ...record, options: optionsToRepeat(record) }), record);
   if (!needsSchedule(record)) return { failure, options: own, programHash };

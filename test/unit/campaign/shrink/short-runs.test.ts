@@ -4,8 +4,10 @@ import { FailingEpisodes } from '../../../../src/campaign/shrink/episodes.js';
 import { ScheduleRecorder } from '../../../../src/campaign/shrink/schedule-recorder.js';
 import { ShortRuns, type ShortTries } from '../../../../src/campaign/shrink/short-runs.js';
 import { robustStandIn } from '../../../../src/campaign/shrink/shrink-guests.js';
+import { whyGivenUp } from '../../../../src/campaign/shrink/shrink-run.js';
 import { ShrinkTime } from '../../../../src/campaign/shrink/shrink-time.js';
 import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
+import type { Failure } from '../../../../src/results/verdict/failure.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
 const SECOND = 1e6;
@@ -32,7 +34,7 @@ function failingWith(letters: string, failure = LOST, servedUntilUs = Number.POS
   const atUs = 1000 * timeLimitMs + (failure === STUCK ? 60 : -1) * SECOND;
   return {
     options,
-    scheduled: { ...options, nemeses: [], timeLimitMs, lean: true, schedule: { faults } },
+    scheduled: { ...options, nemeses: [], timeLimitMs, lean: true, schedule: { faults, shows: failure } },
     record: { wallMs: timeLimitMs / 10, durationUs: atUs, virtualTime: true } as RunRecord,
     failure,
     isFirst: true,
@@ -57,7 +59,9 @@ async function searched(found: FailingRun, fails: RegExp, leftMs = Number.POSITI
       const name = nameOf(options as RunOptions);
       tried.push(name);
       // The schedule of a short hunt is named in capitals.
-      return fails.test(name) ? { ...failingWith(name.split(' ')[1]?.toUpperCase() ?? name), options } : undefined;
+      return fails.test(name)
+        ? { ...failingWith(name.split(' ')[1]?.toUpperCase() ?? name, found.failure), options }
+        : undefined;
     },
     fits: () => true,
     keep: (_: string, run: FailingRun) => run,
@@ -129,6 +133,21 @@ it('a race is hunted at the functions of the holds that met its operations', asy
     { name: 'b', options: { at: 'capture', rounds: '1' } },
   ]);
   expect((await searched(race, /hunt b 3|B/)).tried).toEqual(['c', '', 'hunt b 2', 'hunt b 3', 'B']);
+});
+
+it('a short run with a stale read is tried for the lost write, and the second one may stay as it is', async () => {
+  const stale = { rule: 'stale-read', checker: 'linearizability' };
+  const shown: string[][] = [];
+  const firstFailing = async (runs: RunOptions[], { orElse }: { orElse?: Failure }) => {
+    const rules = runs.map(({ schedule }) => schedule?.shows?.rule ?? '');
+    if (!orElse) shown.push(rules);
+    const isStale = orElse ? nameOf(runs[0] as RunOptions) !== '' : rules.includes(stale.rule);
+    return isStale ? failingWith('C', stale) : undefined;
+  };
+  const tries = { firstFailing, fits: () => true, keep: (_: string, run: FailingRun) => run, mayContinue: () => true };
+  const short = await new ShortRuns(new FailingEpisodes(failingWith('abc')), tries as unknown as ShortTries).first();
+  expect(shown).toEqual([['lost-write'], ['lost-write', 'stale-read', 'stale-read']]);
+  expect(whyGivenUp(LOST, short, undefined)).toContain('gave up on lost-write, because the short runs show stale-read');
 });
 
 it('a further hunt has only the nemeses that are named', () => {

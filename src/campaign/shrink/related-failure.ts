@@ -1,0 +1,16 @@
+import type { Failure } from '../../results/verdict/failure.js';
+
+/** A read that misses a write is the first if no later operation finds that write, and the second if one does. */
+const MISSED_WRITE = ['lost-write', 'stale-read'];
+
+/** The failure that one bug shows in place of this one if other operations follow. Undefined if there is none. */
+export function relatedFailure({ rule, checker }: Failure): Failure | undefined {
+  const other = MISSED_WRITE.find((each) => each !== rule);
+  return other && checker === 'linearizability' && MISSED_WRITE.includes(rule) ? { rule: other, checker } : undefined;
+}
+
+/** Tells the user that a run was shrunk to the related failure. */
+export function describeRelated(wanted: Failure, shown: Failure): string {
+  const difference = 'They differ in whether a later operation finds the write.';
+  return `Shrinking gave up on ${wanted.rule}, because the short runs show ${shown.rule}. ${difference}`;
+}
