@@ -22,6 +22,7 @@ const ALL_SHAPES = [
   'random-links',
   'funnel',
   'one-way-follower',
+  'follower-minority',
 ] as const;
 type Shape = (typeof ALL_SHAPES)[number] | 'third';
 
@@ -44,7 +45,7 @@ export default defineNemesis({
     shape: z
       .enum(['any', ...ALL_SHAPES])
       .default('any')
-      .meta({ undrawn: ['funnel', 'one-way-follower'] })
+      .meta({ undrawn: ['funnel', 'one-way-follower', 'follower-minority'] })
       .describe('which links to cut; in majorities-ring each node sees a majority, but no two see the same one'),
     mix: z
       .enum(['jepsen'])
@@ -114,8 +115,8 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
     case 'majorities-ring':
       return ringCut(nodes);
     case 'bridge': {
-      // Two groups that are connected only through one node.
-      const [, ...rest] = nodes;
+      // Two groups that are connected only through one node: in a sequence, the one that it aims at.
+      const rest = nodes.filter((node) => node !== (context.victim ?? nodes[0]));
       const middle = Math.floor(rest.length / 2);
       return linksBetween(rest.slice(0, middle), rest.slice(middle));
     }
@@ -150,6 +151,13 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
       const others = nodes.filter((node) => node !== leader);
       const followers = Math.max(0, nodes.length - half - 1);
       return linksBetween([leader, ...others.slice(0, followers)], others.slice(followers));
+    }
+    case 'follower-minority': {
+      const followers = nodes.filter((node) => node !== context.leader()).slice(0, nodes.length - half);
+      return linksBetween(
+        followers,
+        nodes.filter((node) => !followers.includes(node)),
+      );
     }
     case 'isolate-all':
       return allLinks(nodes);

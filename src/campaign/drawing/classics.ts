@@ -15,6 +15,7 @@ import {
 } from './schedules/notation.js';
 import { SWEEP, SWEEP_AND_CRASH } from './schedules/races.js';
 import { PAUSE_CUT_RESUME } from './schedules/sequences.js';
+import { CLASSIC_SUCCESSIONS } from './schedules/successions.js';
 import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './schedules/twins.js';
 
 /** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
@@ -79,7 +80,7 @@ export const CLASSICS: readonly Classic[] = [
     [power({ target: 'one', cue: 'message' }, AT_WRITES)],
   ]),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  classic('held threads', ['pause'], ['program'], { 2: 1, 4: 2, 7: 3 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
+  classic('held threads', ['pause'], ['program'], { 2: 1, 4: 2, 9: 2 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
     ...classic('late messages', ['delay'], [], { 2: 1, 3: 2 }, [
@@ -89,6 +90,8 @@ export const CLASSICS: readonly Classic[] = [
   },
   // Entries that are overwritten, and return or count as committed.
   classic('a leader with a minority', ['cut'], ['successor'], { 2: 1 }, [[MINORITY_LEADS]]),
+  // Wrong votes, logs that are matched wrongly, and commits that come too early.
+  classic('several leaders in a row', ['cut'], ['successor', 'episodes'], { 2: 1, 3: 2, 6: 1 }, CLASSIC_SUCCESSIONS),
   // A forgotten vote.
   classic('crashes in elections', ['cut'], ['successor'], { 2: 1 }, [
     [

@@ -5,7 +5,7 @@ import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { longEnough } from '../calibration/calibrate.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
-import { type AuditCrash, auditLike, drawAuditCrash } from './audits.js';
+import { type AuditCrash, auditLike, drawAuditCrash, withBareQuorums } from './audits.js';
 import { drawChangeOfLeader } from './episode-loads.js';
 import type { Family } from './families.js';
 import type { Drawn } from './fresh-run.js';
@@ -37,7 +37,7 @@ const SPARSE = {
   perElection: 2.5,
   outrunningLog: 12,
   rates: { from: 0.5, to: 50 },
-  clients: { from: 6, to: 10 },
+  clients: { from: 16, to: 22 },
 } as const;
 
 /** Few keys, so that few operations meet. A key is retired early, which keeps a lost write visible. */
@@ -50,10 +50,14 @@ const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
 const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
 /**
- * This many `episodes` in a row have the families of the first of them, and one of the `shares` of the others. So no fault
+ * Every second episode belongs to the families that are frequent. The others of this many `episodes` in a row have the families of the first of them, and one of the `shares` of the others. So no fault
  * dominates or excuses all episodes, and some repeat one thing often enough to reach a deep state.
  */
-const CHAPTER = { episodes: 5, shares: [0, 0.2, 0.5] } as const;
+const CHAPTER = { episodes: 6, shares: [0, 0.2, 0.5] } as const;
+
+/** A hold costs about a tenth of an episode. A drawn run gets so many to begin with, and so many more for each episode.
+ * Without a leader there are no elections to compete with. */
+const HOLDS = { atFirst: 12, perEpisode: 3, withoutLeader: 8 } as const;
 
 /** The run of which a drawn one is a later episode. Its cluster is given. */
 export interface Within {
@@ -83,8 +87,10 @@ interface Program {
   readonly mayBeDense: boolean;
   readonly outrunsLog: boolean;
   readonly grants: Within['grants'];
-  /** The families from which this episode is drawn, after the earlier ones. */
-  offered(earlier: readonly Drawn[]): readonly Family[];
+  /** The families from which this episode is drawn, after the earlier ones. If no schedule of a list is possible, the next counts. */
+  offered(earlier: readonly Drawn[]): (readonly Family[])[];
+  /** The most holds up to the end of the episode in this place. */
+  mostHolds(place: number): number;
   crash(faults: Nemeses, random: Random): AuditCrash;
   classicOf(episode: Drawn): string | undefined;
 }
@@ -95,7 +101,8 @@ function script(classics: readonly Family[]): Program {
     mayBeDense: false,
     outrunsLog: true,
     grants: () => true,
-    offered: ({ length }) => classics.slice(length, length + 1),
+    offered: ({ length }) => [classics.slice(length, length + 1)],
+    mostHolds: () => Infinity,
     crash: () => 'unsynced',
     classicOf: ({ families }) => families[0],
   };
@@ -110,8 +117,11 @@ async function chapters(first: Drawn, { families, possible }: Source, random: Ra
     offered(earlier) {
       const place = earlier.length - (earlier.length % CHAPTER.episodes);
       const opening = earlier[place];
-      return opening ? familiesAfter(opening, families, place === 0 ? random : ownOf(place, random)) : families;
+      const usual = opening ? familiesAfter(opening, families, place === 0 ? random : ownOf(place, random)) : families;
+      return earlier.length % 2 === 1 ? [families.filter(({ isFrequent }) => isFrequent), usual] : [usual];
     },
+    mostHolds: (place) =>
+      HOLDS.atFirst + (possible.target.hasNoLeader(first.run) ? HOLDS.withoutLeader : HOLDS.perEpisode) * place,
     crash: drawAuditCrash,
     classicOf: () => undefined,
   };
@@ -138,9 +148,14 @@ export async function inEpisodes(first: Drawn, source: Source): Promise<Drawn> {
   const earlier: Drawn[] = [];
   const episodes: Episode[] = [];
   const used = new Set<string>();
+  let holds = 0;
   for (let place = 0; place < program.episodes; place++) {
     const own = ownOf(place, random);
-    const drawn = place === 0 ? first : await fresh(own, { families: program.offered(earlier), within: cluster });
+    let drawn = first;
+    for (const families of place === 0 ? [] : program.offered(earlier)) {
+      drawn = await fresh(own, { families, within: cluster });
+      if (drawn.families.length > 0) break;
+    }
     earlier.push(drawn);
     const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
     const isLong = isDense && place % DENSE.longEvery === 1;
@@ -153,11 +168,13 @@ export async function inEpisodes(first: Drawn, source: Source): Promise<Drawn> {
       faultMs: isLong ? lengthMs : LONGEST.fault * electionMs,
       pauseMs: LONGEST.pause * electionMs,
     };
-    const faults = nemeses.map((nemesis) => fitted(nemesis, limits));
+    const faults = nemeses.map((nemesis) => withMostHolds(fitted(nemesis, limits), program.mostHolds(place) - holds));
+    holds += faults.reduce((sum, nemesis) => sum + holdsOf(nemesis), 0);
     const crash = program.crash(faults, own);
     const audit = await getOrAdd(audits, crash, () => auditLike(crash, run, possible));
     const classic = program.classicOf(drawn);
-    episodes.push({ nemeses: [...faults, ...audit], classic });
+    const bare = fewKeys && (await withBareQuorums(faults, run, possible, classic ? undefined : own.fork('quorums')));
+    episodes.push({ nemeses: bare ?? [...faults, ...audit], classic });
     if (!classic && fewKeys) episodes.push({ nemeses: await drawChangeOfLeader(run, possible, own.fork('load')) });
     if (!classic) for (const name of drawn.families) used.add(name);
   }
@@ -237,6 +254,15 @@ function fitted(
   const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
   // A step of a sequence plays one round.
   return { ...nemesis, options: { ...(!('after' in options) && { rounds: String(rounds) }), ...options, ...pace } };
+}
+
+function holdsOf({ name, options }: Nemeses[number]): number {
+  return name === 'stall' && options.at ? Number(options.rounds) : 0;
+}
+
+function withMostHolds(nemesis: Nemeses[number], most: number): Nemeses[number] {
+  const rounds = Math.max(1, most);
+  return holdsOf(nemesis) > rounds ? { ...nemesis, options: { ...nemesis.options, rounds: String(rounds) } } : nemesis;
 }
 
 /** The nemeses of a run that plays these episodes. */

@@ -146,6 +146,7 @@ export class RunDrawer {
       ...MANNERS[this.kind].meets(possible),
       hasLeader && 'leader',
       hasLeader && run.nodes >= 3 && 'successor',
+      !hasLeader && run.nodes >= 3 && 'no-leader',
       await possible.treason(),
       !this.target.limitsCrashes && 'any-crashes',
     ];

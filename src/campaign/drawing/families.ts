@@ -21,10 +21,11 @@ import {
 } from './schedules/mixing.js';
 import { type DirectedSchedule, times } from './schedules/notation.js';
 import { OUTAGES } from './schedules/outages.js';
-import { AT_FUNCTIONS, HELD_LAGGARD, RACES } from './schedules/races.js';
+import { AT_FUNCTIONS, CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from './schedules/races.js';
 import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
 import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
 import { sequencesFor, someSequences } from './schedules/sequences.js';
+import { successions } from './schedules/successions.js';
 import { TRAITORS } from './schedules/traitors.js';
 import { LASTING_TWINS, TWINS } from './schedules/twins.js';
 
@@ -34,6 +35,8 @@ export type Need =
   | 'leader'
   /** One node leads, and the others can go on without it. */
   | 'successor'
+  /** No node leads, and the cluster can spare one. */
+  | 'no-leader'
   /** The nodes are simulated or child processes, so that a hunt plays many schedules. */
   | 'cheap-runs'
   /** Assay's own host runs the nodes in the simulator. */
@@ -69,6 +72,8 @@ export interface Family {
   readonly schedules: readonly DirectedSchedule[] | ((cluster: Cluster, random: Random) => DirectedSchedule[]);
   /** Whether further faults would spoil what the schedules set up. Default: false. */
   readonly isAlone?: true;
+  /** Whether it gets every second episode of a drawn run, beside those that its weight gives it. Default: false. */
+  readonly isFrequent?: true;
   /** Whether a certification plays each of its schedules, beside the runs that it draws. Default: false. */
   readonly isCertified?: true;
 }
@@ -118,9 +123,11 @@ export const FAMILIES: readonly Family[] = [
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
   { name: 'races',              weight: 110, needs: ['episodes'],                schedules: RACES,            isAlone: true },
   { name: 'snapshots',          weight: 300, needs: ['successor', 'episodes'],   schedules: SNAPSHOTS,        isAlone: true },
+  { name: 'successions',        weight: 100, needs: ['successor', 'episodes'],   schedules: (_, random) => successions(random), isAlone: true, isFrequent: true },
+  { name: 'contested replicas', weight: 100, needs: ['no-leader', 'episodes'],   schedules: CONTESTED_REPLICAS, isAlone: true, isFrequent: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
-  { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: twins,            isAlone: true },
+  { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: twins,            isAlone: true, isFrequent: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
   { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_TREASON, isAlone: true },
   // Faults that only a certification plays.

@@ -107,7 +107,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
     system: system.name,
     systemOptions,
     backend: target.backend,
-    nodes: target.drawsSizes ? (wishes.nodes ?? outline.nodes) : outline.nodes,
+    nodes: target.drawsSizes ? Math.min(wishes.nodes ?? outline.nodes, system.mostNodes ?? Infinity) : outline.nodes,
     workload: workload.name,
     workloadOptions: {
       ...(isBusy && workload.atHighestRate),

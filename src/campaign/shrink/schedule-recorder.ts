@@ -165,7 +165,9 @@ export class ScheduleRecorder {
     return {
       ...options,
       ...longer,
-      ...(options.nemeses.some(({ options: own }) => own.after === 'episode') && { audits: true }),
+      ...(options.nemeses.some(({ options: own }) => own.after === 'episode' || own.after === 'quorum') && {
+        audits: true,
+      }),
       ...(options.nemeses.some(({ name, options: own }) => name === 'stall' && own.at) && { holdsThreads: true }),
       nemeses: [],
       ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),

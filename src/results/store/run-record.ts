@@ -201,6 +201,11 @@ export const runOptionsSchema = z.object({
    */
   tellsMembers: z.boolean().optional(),
   /**
+   * Whether a lean run of guests asks for statuses at the usual interval while a fault leaves the other nodes without a
+   * leader. Older runs and schedules have other events. Default: true, except with a schedule.
+   */
+  watchesElections: z.boolean().optional(),
+  /**
    * Whether guests get the variables and files for their own assertions. Older runs and schedules have other events.
    * Default: true, except with a schedule.
    */

@@ -22,10 +22,13 @@ export interface ReadsContext {
 type Reads = Map<string, Operation>;
 
 /** An audit reads the latest keys of these kinds. The final reads take all. */
-const MOST_KEYS = { written: 16, doubted: 4 } as const;
+const MOST_KEYS = { written: 16, doubted: 4, unseen: 16 } as const;
 
 /** How many acknowledged updates are read back at once: under each cut, and in the rest of an episode. */
 const READ_BACK = 2;
+
+/** How many reads a new leader gets concurrently. */
+const AT_ONCE = 5;
 
 /** The longest gap before a read. It is short, because a stale answer needs a node that has not yet caught up. */
 const GAP_US = 500;
@@ -38,21 +41,27 @@ export class AuditReads {
   /** For the keys of this episode. */
   private readonly written: Reads = new Map();
   private readonly doubted: Reads = new Map();
+  /** By node: for the keys that were written since it was last asked as a new leader. */
+  private readonly unseen: ReadonlyMap<NodeId, Reads>;
   private readonly earlier: Operation[] = [];
   private latestAcknowledged: Operation | undefined;
   /** By the id of a cut, or 0: how many updates were read back. */
   private readonly readBack = new Map<number, number>();
   private isOver = false;
 
-  constructor(private readonly context: ReadsContext) {}
+  constructor(private readonly context: ReadsContext) {
+    this.unseen = new Map(context.cluster.nodes.map((node) => [node, new Map()]));
+  }
 
-  onOutcome(operation: Operation, { type, node }: Answer): void {
+  /** @param readsBack whether some updates are read back at once */
+  onOutcome(operation: Operation, { type, node }: Answer, readsBack: boolean): void {
     if (type === 'fail' || onlyReads(operation)) return;
     const reads = this.context.workload.readsOf?.(operation) ?? [];
     for (const read of reads) remember(this.written, read);
     if (type !== 'ok' || reads[0] === undefined) return;
+    for (const unseen of this.unseen.values()) for (const read of reads) remember(unseen, read);
     this.latestAcknowledged = reads[0];
-    this.askWhoMayLag(reads[0], node);
+    if (readsBack) this.askWhoMayLag(reads[0], node);
   }
 
   /** Queues a read at each paused node, which answers it when its state is most stale. */
@@ -89,6 +98,21 @@ export class AuditReads {
     if (disputed.length > 0) await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, disputed)));
   }
 
+  /** Asks the node for the key of the latest acknowledged update. */
+  async askLatest(node: NodeId): Promise<void> {
+    if (this.latestAcknowledged) await this.valueAt(node, this.latestAcknowledged);
+  }
+
+  /** Asks the node for the latest keys that it has not shown since they were written. */
+  async askUnseen(node: NodeId): Promise<void> {
+    const unseen: Reads = this.unseen.get(node) ?? new Map();
+    const [first, ...others] = [...unseen.values()].slice(-MOST_KEYS.unseen).reverse();
+    if (first === undefined || (await this.valueAt(node, first)) === undefined) return;
+    unseen.clear();
+    for (let from = 0; from < others.length; from += AT_ONCE)
+      await Promise.all(others.slice(from, from + AT_ONCE).map((read) => this.valueAt(node, read)));
+  }
+
   endEpisode(hasCrashed: boolean): void {
     this.earlier.push(...this.written.values());
     this.written.clear();
@@ -114,7 +138,8 @@ export class AuditReads {
     return this.isOver ? undefined : await load().ask(request);
   }
 
-  private async askWhileItAnswers(node: NodeId, reads: readonly Operation[]): Promise<string[]> {
+  /** Resolves with the values that the node has shown, as JSON. */
+  async askWhileItAnswers(node: NodeId, reads: readonly Operation[]): Promise<string[]> {
     const values: string[] = [];
     for (const read of reads) {
       const value = await this.valueAt(node, read);

@@ -1,17 +1,20 @@
 import type { Cluster } from '../../backends/cluster.js';
+import type { Answer } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
-import type { FaultEvent } from '../../core/history/events.js';
+import type { FaultEvent, Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import type { Fault } from '../../core/ports/faults.js';
+import { type Fault, linksBetween } from '../../core/ports/faults.js';
 import type { Cues } from '../faults/cues.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
 import { drawEpisode } from '../faults/nemesis-rounds.js';
 import type { FaultLoad } from '../load/fault-load.js';
-import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import { leavesBareQuorum, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { AuditReads, type ReadsContext } from './audit-reads.js';
+import { BareQuorums } from './bare-quorums.js';
 import { aimedAtUnsynced, CrashOrder } from './crash-order.js';
+import { Successors } from './successors.js';
 import { TargetedWrites } from './targeted-writes.js';
 
 interface AuditContext extends ReadsContext {
@@ -51,6 +54,8 @@ const PATIENCE_SHARE = 1 / 3;
  */
 export class Audit {
   readonly reads: AuditReads;
+  readonly quorums: BareQuorums;
+  readonly successors: Successors;
   private readonly writes: TargetedWrites;
   private readonly order: CrashOrder;
   /** False once a bare quorum has not served. The system may need more nodes, and waiting again would only cost time. */
@@ -61,25 +66,45 @@ export class Audit {
     const { cluster, quorum, random } = context;
     this.reads = new AuditReads(context);
     this.writes = new TargetedWrites({ ...context, renewKeys: () => this.renewKeys() }, this.reads);
+    const own = { ...context, random: random.fork('successors'), renewKeys: () => this.renewKeys() };
+    this.successors = new Successors(own, this.reads, this.writes);
+    this.quorums = new BareQuorums({ ...own, random: random.fork('quorums') }, this.reads);
     this.order = new CrashOrder(cluster.nodes, quorum, random.fork('order'));
+  }
+
+  /** Call before the episode's faults, with the same nemeses as {@link run}. Undefined if there is nothing to wait for. */
+  begin(nemeses: readonly PlannedNemesis[]): Promise<void> | undefined {
+    const sparing = nemeses.find(leavesBareQuorum);
+    return sparing && this.quorums.begin(this.injecting(sparing));
+  }
+
+  onOutcome(operation: Operation, answer: Answer): void {
+    this.quorums.onOutcome(operation, answer);
+    // A read would repair what the bare quorums are to show.
+    this.reads.onOutcome(operation, answer, this.quorums.absent.length === 0);
   }
 
   /**
    * Call when the episode's faults are healed.
    *
-   * @param nemeses those of the episode that have `after=episode`
+   * @param nemeses those of the episode that have `after=episode` or `after=quorum`
    * @param recover waits until the whole cluster serves
    * @returns false if it does not
    */
   async run(nemeses: readonly PlannedNemesis[], recover: () => Promise<boolean>): Promise<boolean> {
     const { reads } = this;
     const { injector, signal } = this.context;
+    const sparing = nemeses.find(leavesBareQuorum);
+    const shown = sparing && (await this.quorums.end(this.injecting(sparing)));
     const renewsAtOnce = ++this.audits % RENEWS_AT_ONCE === 0;
     if (renewsAtOnce) this.renewKeys();
     if (!(await recover())) return false;
     if (!renewsAtOnce) this.renewKeys();
+    // An older value may have been shown rightly, but then the newer one must not return.
+    if (shown) await Promise.all(shown.nodes.map((node) => reads.askWhileItAnswers(node, shown.reads)));
     await reads.askEach();
-    const hasCrashed = !signal.aborted && !injector.hasLostNode && (await this.crashAll(nemeses));
+    const crashing = nemeses.filter((each) => each.after === 'episode');
+    const hasCrashed = !signal.aborted && !injector.hasLostNode && (await this.crashAll(crashing));
     if (hasCrashed) {
       if (!(await recover())) return false;
       await reads.askEach();
@@ -94,6 +119,7 @@ export class Audit {
     // A crash may lose writes, which later ones must not hide.
     if (phase === 'inject' && hasTrait(fault.kind, 'kills')) this.renewKeys();
     this.writes.onFault(event);
+    this.quorums.onFault(event);
   }
 
   /** Returns false if no nemesis crashes the nodes, or another fault is in the way. */
@@ -136,14 +162,16 @@ export class Audit {
     const { cluster, injector, random, leader } = this.context;
     const [drawn] =
       drawEpisode(planned, {
-        options: { ...planned.options, target: 'all' },
+        options: { ...planned.options, target: 'all', shape: 'isolate-one' },
         random: random.fork(`episode ${planned.episode}`),
         nodes: cluster.nodes,
         available: () => cluster.nodes,
         leader,
       })?.faults ?? [];
     return async (nodes) => {
-      const fault = drawn && ({ ...drawn, nodes } as Fault);
+      const others = cluster.nodes.filter((node) => !nodes.includes(node));
+      const fault =
+        drawn && ({ ...drawn, ...('links' in drawn ? { links: linksBetween(nodes, others) } : { nodes }) } as Fault);
       if (!fault || nodes.length === 0 || injector.isBlocked(fault)) return [];
       return [await injector.inject(planned.nemesis.name, fault)];
     };

@@ -11,7 +11,7 @@ interface WritesContext extends ReadsContext {
   readonly renewKeys: () => void;
 }
 
-/** The updates that a cut-off leader gets. Each keeps a client until it times out, and the others need clients too. */
+/** The updates that the first cut-off leader of an episode gets. Each keeps a client until it times out, and the others need clients too. */
 const TAIL = 2;
 
 /** How many slow updates are followed under one delay; how often their key is read, in each delay and in all. */
@@ -19,7 +19,8 @@ const CHASE = { updates: 3, readsPerDelay: 4, mostReads: 24 } as const;
 
 /** Sends the updates without which a fault would seldom do damage that lasts. A sparse load has too few by chance. */
 export class TargetedWrites {
-  private hasTail = false;
+  /** How many updates the next cut-off leader gets. */
+  private tail = TAIL;
 
   constructor(
     private readonly context: WritesContext,
@@ -33,25 +34,31 @@ export class TargetedWrites {
     const others = cluster.nodes.filter((node) => !hit.includes(node));
     const hitLeader = hit.find((node) => node === leader());
     if (hit.length === 0 || others.length === 0) return;
-    if (fault.kind === 'cut' && hitLeader && !this.hasTail) void this.leaveTail(hitLeader);
+    if (fault.kind === 'cut' && hitLeader && this.tail > 0) void this.leaveTail(hitLeader);
     // Under a slow leader, no node is fast enough to look between two copies.
     if (fault.kind === 'delay' && !hitLeader)
       void this.chase(id, { slow: random.pick(hit), fast: leader() ?? random.pick(others) }, usFromMs(fault.meanMs));
   }
 
+  /** The next cut-off leader gets so many updates, even if an earlier one of the episode has had some. */
+  expectTail(updates: number): void {
+    this.tail = updates;
+  }
+
   endEpisode(): void {
-    this.hasTail = false;
+    this.tail = TAIL;
   }
 
   /** Gives the leader entries that its successor will replace. Nothing writes their keys again, so they show if they return. */
   private async leaveTail(node: NodeId): Promise<void> {
+    const { tail } = this;
     let taken = 0;
     const onTaken = (update: Operation): void => {
       this.reads.doubt(update);
-      if (++taken === TAIL) this.context.renewKeys();
+      if (++taken === tail) this.context.renewKeys();
     };
-    this.hasTail = true;
-    await Promise.all(Array.from({ length: TAIL }, () => this.reads.ask(updateAt(node, { onTaken }))));
+    this.tail = 0;
+    await Promise.all(Array.from({ length: tail }, () => this.reads.ask(updateAt(node, { onTaken }))));
   }
 
   /** Overwrites a slow update as soon as a fast node shows it. If it takes effect twice, its value comes back. */

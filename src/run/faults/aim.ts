@@ -45,6 +45,8 @@ interface AimContext {
   readonly nodes: readonly NodeId[];
   readonly functions: Functions | undefined;
   readonly load: FaultLoad | undefined;
+  /** The nodes that an audit keeps away. Default: none. */
+  readonly absent?: () => readonly NodeId[];
   readonly signal: AbortSignal;
 }
 
@@ -87,7 +89,8 @@ export class Aim {
   }
 
   private async anyEntry(all: Functions, random: Random, untilUs: Micros): Promise<Entered | undefined> {
-    const { clock, nodes, load, signal } = this.context;
+    const { clock, load, absent, signal } = this.context;
+    const nodes = this.context.nodes.filter((node) => !absent?.().includes(node));
     const { seldom } = this;
     while (clock.nowUs() < untilUs && !signal.aborted) {
       const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';

@@ -80,6 +80,8 @@ export class Episodes {
       this.progress.begun++;
       this.startsUs.push(clock.nowUs());
       const faults = own.filter((each) => !isOfAudit(each));
+      const beginning = audit?.begin(own.filter(isOfAudit));
+      if (beginning) await beginning;
       const playFaults = () =>
         play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
       const only = own.find(({ load }) => load)?.load;

@@ -10,6 +10,7 @@ import {
   type FaultKind,
   type Faults,
   type InjectedFault,
+  mostHitBy,
   nodesOf,
   stallsThread,
 } from '../../core/ports/faults.js';
@@ -87,6 +88,16 @@ export class FaultInjector {
   /** Descriptions of the faults in force. */
   inForce(): string[] {
     return [...this.active.values()].map(({ nemesis, fault }) => `${nemesis} ${describeTargets(fault)}`);
+  }
+
+  /** Those of these nodes that are neither away nor in a minority that is cut off. */
+  unharmed(nodes: readonly NodeId[]): NodeId[] {
+    const hit = this.faults.flatMap(({ fault, heldAt }) => {
+      if (fault.kind !== 'cut') return heldAt ? [] : takenBy(fault);
+      const side = mostHitBy(fault);
+      return 2 * side.length < nodes.length ? side : [];
+    });
+    return nodes.filter((node) => !hit.includes(node));
   }
 
   /** The faults in force. */

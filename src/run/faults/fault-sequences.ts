@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Election } from '../audit/successors.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { FaultInjector } from './fault-injector.js';
 import { drawEpisode, holdMsOf, type NemesisRounds } from './nemesis-rounds.js';
@@ -17,6 +18,10 @@ interface SequencesContext {
   readonly random: Random;
   /** The nodes that report that they lead, the one with the highest term first. */
   readonly leaders: () => readonly NodeId[];
+  /** The one of these nodes that has reported since this time that it leads, in the highest term. */
+  readonly leaderAmong: (nodes: readonly NodeId[], sinceUs: Micros) => NodeId | undefined;
+  /** Waits for a leader, and gives it operations. Default: it gets none beside the load. */
+  readonly nextLeader?: ((election: Election) => Promise<NodeId | undefined>) | undefined;
   readonly leaderless: boolean;
   /** The longest wait for a cluster to serve. */
   readonly recoveryMs: number;
@@ -47,6 +52,9 @@ const SETTLE_MS = 10_000;
 /** How long a fault with `until=evidence` waits at most for the run to have enough evidence. */
 const EVIDENCE_MS = 15_000;
 
+/** How long a step with `after=leader` waits, as a multiple of the time for a few elections. */
+const LEADER_PATIENCE = 3;
+
 /** A step of a sequence whose faults have been injected. */
 interface Played {
   /** Whether the step's duration has passed. Healing may take much longer. */
@@ -54,6 +62,8 @@ interface Played {
   /** For a step with `until=end`: set when it is this step's turn to be healed. */
   mayEnd: boolean;
   readonly waitsForEnd: boolean;
+  /** For a step with `until=next`: lets its duration begin. */
+  handOver: () => void;
   healed: Promise<void>;
 }
 
@@ -132,6 +142,14 @@ export class FaultSequences {
           await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
           victim = successor() ?? victim;
         }
+        if (previous && step.after === 'leader') {
+          const leader = await this.untilLed();
+          if (leader === undefined) {
+            if (!signal.aborted) note('no node without a fault leads, so the rest of a sequence of faults is left out');
+            break;
+          }
+          victim = leader;
+        }
         this.progress.begun++;
         if (place > 0) await sleep(clock, usFromMs(step.intervalMs));
         const episode = await this.draw(step, victim, random.fork(String(place)));
@@ -142,7 +160,11 @@ export class FaultSequences {
         }
         // The first step may choose another node, as a leadership transfer does. The rest of the sequence follows it.
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
-        played.push(await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`)));
+        const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`));
+        if (step.after === 'leader') for (const each of played) each.handOver();
+        played.push(begun);
+        // The last leader gets its operations too.
+        if (place === sequence.length - 1 && sequence.some(({ until }) => until === 'next')) await this.untilLed();
       }
       await this.untilHealed(played, mayKill ? victim : undefined);
       for (const step of played.toReversed()) {
@@ -151,8 +173,23 @@ export class FaultSequences {
       }
     } finally {
       // Release all steps, so that none waits forever after an error or an interruption.
-      for (const step of played) step.mayEnd = true;
+      for (const step of played) {
+        step.mayEnd = true;
+        step.handOver();
+      }
     }
+  }
+
+  /** Waits for a leader among the nodes that are neither cut off nor away. Undefined if none comes. */
+  private async untilLed(): Promise<NodeId | undefined> {
+    const { clock, nodes, electionsMs, leaderAmong, nextLeader } = this.context;
+    const sinceUs = clock.nowUs();
+    const candidates = () => this.injector.unharmed(nodes);
+    const leader = () => leaderAmong(candidates(), sinceUs);
+    const limitMs = LEADER_PATIENCE * electionsMs;
+    if (nextLeader) return nextLeader({ candidates, leader, untilUs: sinceUs + usFromMs(limitMs) });
+    await this.until(() => leader() !== undefined, limitMs);
+    return leader();
   }
 
   /**
@@ -163,6 +200,7 @@ export class FaultSequences {
    */
   private async untilHealed(played: readonly Played[], victim: NodeId | undefined): Promise<void> {
     const { recoveryMs, startTimeoutMs = 0, note, signal } = this.context;
+    for (const step of played) step.handOver();
     const lasting = played.filter(({ waitsForEnd, mayEnd }) => waitsForEnd && !mayEnd);
     let isHealed = false;
     const watch = async (): Promise<void> => {
@@ -221,14 +259,19 @@ export class FaultSequences {
       isReleased: false,
       mayEnd: false,
       waitsForEnd: step.until === 'end',
+      handOver: () => {},
       healed: Promise.resolve(),
     };
+    const handedOver = new Promise<void>((resolve) => {
+      played.handOver = resolve;
+    });
     return new Promise((injected, failed) => {
       const hold = async (): Promise<void> => {
         injected(played);
         if (step.until === 'served') await this.untilServed(victim);
         if (step.until === 'previous' && !previous?.waitsForEnd)
           await this.until(() => previous?.isReleased !== false || played.mayEnd);
+        if (step.until === 'next') await handedOver;
         if (step.until === 'end') await this.until(() => played.mayEnd);
         if (step.until === 'evidence') await this.probed(this.until(this.context.hasEvidence, evidenceMs));
         await this.injector.hold(holdUs);

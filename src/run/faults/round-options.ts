@@ -42,16 +42,16 @@ export const ROUND_OPTIONS = {
     .optional()
     .describe('with at: which entry of the function on one node begins the round; default: the next'),
   after: z
-    .enum(['none', 'calm', 'fault', 'heal', 'election', 'rounds', 'episode'])
+    .enum(['none', 'calm', 'fault', 'heal', 'election', 'leader', 'rounds', 'episode', 'quorum'])
     .default('none')
     .describe(
-      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, or after all rounds; episode: in its audit',
+      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, at the leader of the nodes without a fault, or after all rounds; episode: in its audit; quorum: leave bare quorums to an episode and its audit',
     ),
   until: z
-    .enum(['none', 'served', 'previous', 'end', 'evidence'])
+    .enum(['none', 'served', 'previous', 'next', 'end', 'evidence'])
     .default('none')
     .describe(
-      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, the sequence ends, or the run has its evidence',
+      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, the next step with after=leader begins, the sequence ends, or the run has its evidence',
     ),
   episode: z.coerce
     .number()

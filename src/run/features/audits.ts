@@ -30,7 +30,7 @@ export function addAudit(
   hooks.add({
     onFault: (event) => audit?.onFault(event),
     onOutcome: (operation, answer) => {
-      audit?.reads.onOutcome(operation, answer);
+      audit?.onOutcome(operation, answer);
       if (answer.type === 'ok' && operation.node) replicas.afterRead(operation.node);
     },
     onLoadEnd: () => audit?.reads.stop(),

@@ -87,6 +87,9 @@ function addNemeses(
       awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
       renewKeys: () => run.workload.renewKeys?.(),
       leaders: () => poller.leaders(),
+      leaderAmong: (nodes, sinceUs) => poller.leaderAmong(nodes, sinceUs),
+      // Other workloads keep leases or locks alive, which takes their steady load.
+      nextLeader: audit && run.workload.readsOf && ((election) => audit.successors.next(election)),
       electionsMs: clients.electionsMs,
       withholdsUpdates: () => partners.episodeLoad?.withholdsUpdates === true,
       probing: faultLoad && ((waiting) => faultLoad.probing(waiting)),

@@ -16,7 +16,7 @@ import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addHolds } from './holds.js';
-import { addStatusProbes, replicasOf } from './status-probes.js';
+import { addElectionWatch, addStatusProbes, replicasOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
 import { addTraitors, addTwins } from './twins.js';
 
@@ -56,7 +56,8 @@ export function addLoadFeatures(testbed: Testbed, clients: Clients, observers: O
   const meetings = addTwins(testbed, clients, replicas, observers.contacts);
   const audit = addAudit(testbed, clients, replicas, faultLoad);
   addStatusProbes(testbed, replicas);
-  const holds = addHolds(testbed, clients, faultLoad);
+  addElectionWatch(testbed);
+  const holds = addHolds(testbed, clients, faultLoad, audit);
   const episodeLoad = addEpisodeLoad(testbed, clients);
   return addFaults(testbed, clients, {
     faultLoad,

@@ -1,3 +1,4 @@
+import type { Audit } from '../audit/audit.js';
 import { Aim } from '../faults/aim.js';
 import type { Clients } from '../load/clients.js';
 import { ConflictingOperations } from '../load/conflicting-operations.js';
@@ -11,17 +12,24 @@ export interface Holds {
 }
 
 /** Brings threads to the code sites that faults wait for, and races other operations against those that are held. */
-export function addHolds(testbed: Testbed, clients: Clients, faultLoad: FaultLoad | undefined): Holds {
+export function addHolds(
+  testbed: Testbed,
+  clients: Clients,
+  faultLoad: FaultLoad | undefined,
+  audit: Audit | undefined,
+): Holds {
   const { plan, hooks, workload, random } = testbed.run;
   const drawsSites = plan.nemeses.some(({ at }) => at?.name === 'any');
   const load = faultLoad ?? (drawsSites ? newFaultLoad(testbed, clients) : undefined);
-  const aim = new Aim({ ...testbed.faultContext, load });
+  const absent = () => audit?.quorums.absent ?? [];
+  const aim = new Aim({ ...testbed.faultContext, load, absent });
   if (!plan.nemeses.some(({ at }) => at)) return { aim };
   const conflicts = new ConflictingOperations({
     ...testbed.faultContext,
     workload,
     random: random.fork('rivals'),
     load: clients.load,
+    absent,
     maySkip: workload.readsOf !== undefined || !plan.options.usersPlugins?.some(({ kind }) => kind === 'workload'),
   });
   hooks.add({ onOutcome: (operation, answer) => conflicts.onOutcome(operation, answer) });

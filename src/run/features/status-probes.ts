@@ -26,6 +26,25 @@ export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Rep
   });
 }
 
+/** In a lean run, asks the nodes more often from a fault until those that it has spared have a leader. */
+export function addElectionWatch({ run, cluster, poller, injector }: Testbed): void {
+  const { lean, watchesElections } = run.plan.options;
+  if (!lean || !watchesElections) return;
+  let sinceUs = 0;
+  const hurry = (): void => {
+    const nodes = injector.unharmed(cluster.nodes);
+    const isElecting = nodes.length < cluster.nodes.length && poller.leaderAmong(nodes, sinceUs) === undefined;
+    if (isElecting && poller.lastLeader !== undefined) for (const node of nodes) poller.hurry(node, 1);
+  };
+  run.hooks.add({
+    onStatus: hurry,
+    onFault: ({ phase, timeUs, at }) => {
+      if (phase === 'inject' && !at) sinceUs = timeUs;
+      hurry();
+    },
+  });
+}
+
 export function replicasOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): Replicas {
   const { status, health } = run.liveness;
   return new Replicas({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });

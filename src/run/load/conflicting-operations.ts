@@ -19,6 +19,8 @@ interface ConflictsContext {
   /** Whether the workload bears it that some of its draws are never invoked. */
   readonly maySkip: boolean;
   readonly load: () => ClientLoad;
+  /** The nodes that an audit keeps away. If there are any, it reads the keys itself, and an earlier read would repair them. */
+  readonly absent?: () => readonly NodeId[];
   readonly cues: Pick<Cues, 'stepsOf' | 'storedDuringHold'>;
 }
 
@@ -155,6 +157,7 @@ export class ConflictingOperations {
     const untilUs = Math.min(hold.endUs, clock.nowUs() + AFTER.longestUs);
     const wait = (us: Micros) => sleep(clock, Math.max(0, Math.min(us, untilUs - clock.nowUs())));
     const atRelease = rewrites();
+    const isLeftToAudit = Boolean(this.context.absent?.().length);
     if (isRaced || random.chance(SHARES.renewal)) {
       load().renewKeys(() => workload.renewKeys?.());
       this.latest = undefined;
@@ -164,7 +167,7 @@ export class ConflictingOperations {
     const isSnapshot = isRaced && atRelease === before && rewrites() > before;
     const isBusy = () => load().outstandingOperations.some((each) => outstanding.includes(each));
     while (isBusy() && clock.nowUs() < untilUs) await wait(POLL_US);
-    const readers = new Set([node, isRaced ? this.otherThan(node) : node]);
+    const readers = new Set(isLeftToAudit ? [] : [node, isRaced ? this.otherThan(node) : node]);
     const reads = this.readsOf(hold.updates).flatMap((read) => [...readers].map((each) => ({ ...read, node: each })));
     await Promise.all(reads.map((read) => this.ask(read, Math.min(hold.endUs, clock.nowUs() + AFTER.longestUs))));
     for (let seen = atRelease; isSnapshot && seen < rewrites() && clock.nowUs() < untilUs; ) {
@@ -245,8 +248,9 @@ export class ConflictingOperations {
 
   /** The node itself if there is no other. */
   private otherThan(node: NodeId): NodeId {
-    const { nodes, random } = this.context;
-    return nodes.length > 1 ? random.pick(nodes.filter((each) => each !== node)) : node;
+    const { nodes, random, absent } = this.context;
+    const others = nodes.filter((each) => each !== node && !absent?.().includes(each));
+    return others.length > 0 ? random.pick(others) : node;
   }
 }
 

@@ -100,6 +100,16 @@ export class StatusPoller {
     return (this.askedUs.get(first.witness) ?? 0) >= timeUs && (second === undefined || first.term !== second.term);
   }
 
+  /** The one of these nodes that has said since this time that it leads, unless one of them or another leader has a higher term. */
+  leaderAmong(nodes: readonly NodeId[], timeUs: Micros): NodeId | undefined {
+    const all = this.leading();
+    const highest = Math.max(all[0]?.term ?? 0, ...nodes.map((node) => this.latest.get(node)?.term ?? 0));
+    return all.find(
+      ({ node, term = highest, witness }) =>
+        nodes.includes(node) && term === highest && (this.askedUs.get(witness) ?? 0) >= timeUs,
+    )?.node;
+  }
+
   /** Whether the node has said since this time that it is up. Hurries its next answer. */
   isUpSince(node: NodeId, timeUs: Micros): boolean {
     this.hurry(node, 1);

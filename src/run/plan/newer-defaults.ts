@@ -2,7 +2,14 @@ import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
-export const FRESH_DEFAULTS = ['thrifty', 'freeLogs', 'tellsMembers', 'assertions', 'readsFirst'] as const;
+export const FRESH_DEFAULTS = [
+  'thrifty',
+  'freeLogs',
+  'tellsMembers',
+  'assertions',
+  'readsFirst',
+  'watchesElections',
+] as const;
 
 /** All options that the repeat of an older run may have to turn off. */
 export const NEWER_DEFAULTS = ['judgesChanges', 'pacesFinalReads', ...FRESH_DEFAULTS] as const;

@@ -69,7 +69,11 @@ export interface PlannedNemesis {
 }
 
 export function isOfAudit({ after }: PlannedNemesis): boolean {
-  return after === 'episode';
+  return after === 'episode' || after === 'quorum';
+}
+
+export function leavesBareQuorum({ after, kinds }: PlannedNemesis): boolean {
+  return after === 'quorum' && kinds.length > 0;
 }
 
 /** Whether the nemesis holds threads at functions. */
@@ -174,7 +178,7 @@ function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timin
     if (timing.until === undefined) return;
     throw new AssayError('bad-option', `option "until" of ${owner} needs a sequence`, 'Add after=calm.');
   }
-  if (timing.after === 'episode') requireAuditable(nemesis, options, timing);
+  if (timing.after === 'episode' || timing.after === 'quorum') requireAuditable(nemesis, options, timing);
   const other = (['cue', 'rounds'] as const).find((name) => timing[name] !== undefined);
   if (other === undefined) return;
   const message = `${owner} cannot have both "after" and "${other}": a step of a sequence plays one round, in its turn`;
@@ -182,10 +186,13 @@ function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timin
 }
 
 /** @throws AssayError `bad-option` unless the nemesis can play in the audit of an episode */
-function requireAuditable(nemesis: Nemesis, options: PlannedNemesis['options'], { episode }: Timing): void {
-  const owner = `nemesis ${nemesis.name} with after=episode`;
+function requireAuditable(nemesis: Nemesis, options: PlannedNemesis['options'], { episode, after }: Timing): void {
+  const owner = `nemesis ${nemesis.name} with after=${after}`;
   if (!episode) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
-  if (nemesis.needs(options).every((kind) => hasTrait(kind, 'kills') || kind === 'disk-slow')) return;
+  const other = after === 'quorum' ? 'cut' : 'disk-slow';
+  if (nemesis.needs(options).every((kind) => hasTrait(kind, 'kills') || kind === other)) return;
+  if (after === 'quorum')
+    throw new AssayError('bad-option', `${owner} must crash nodes or cut them off`, 'Use kill, power or partition.');
   throw new AssayError(
     'bad-option',
     `${owner} must crash nodes or slow their disks`,

@@ -4,27 +4,23 @@ import { episodesIn } from '../../../src/results/store/run-record.js';
 import type { Failure } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = withoutTraceCheckers(await loadCatalogue('.'));
 
-/** Only the power failure in the second episode loses anything. */
+/** Only the crash in the second episode loses anything. */
 const OPTIONS = runOptions({
-  system: 'maelstrom',
-  backend: 'sim',
-  workload: 'lin-kv',
-  systemOptions: { bin: DURABLE_RAFT, args: '--bug no-fsync' },
+  system: 'raft',
+  systemOptions: { mutant: 'persist-nothing' },
   nodes: 3,
   audits: true,
   rate: 2,
   seed: 1,
   timeLimitMs: 1000,
-  operationTimeoutMs: 500,
   nemeses: [
-    { name: 'kill', options: { after: 'episode', episode: '1' } },
-    { name: 'power', options: { after: 'episode', damage: 'unsynced', episode: '2' } },
-    { name: 'kill', options: { after: 'episode', episode: '3' } },
+    { name: 'clock', options: { duration: '100ms', interval: '100ms', episode: '1' } },
+    { name: 'kill', options: { after: 'episode', episode: '2' } },
+    { name: 'clock', options: { duration: '100ms', interval: '100ms', episode: '3' } },
   ],
 });
 

@@ -1,5 +1,5 @@
 import { CUT_OFF } from './mixing.js';
-import { type DirectedSchedule, kill, partition, stall, times } from './notation.js';
+import { type DirectedSchedule, kill, packet, partition, stall, times } from './notation.js';
 
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
 export const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
@@ -27,6 +27,13 @@ export const RACES: readonly DirectedSchedule[] = [
   // Timers and work in the background overtake the held thread.
   [stall({ at: 'any', rounds: '8' }, { lastsMs: [300, 1200], pausesMs: [10, 10] })],
   HELD_LAGGARD,
+];
+
+/** An older update reaches a replica after a newer one. These faults suit an audit with bare quorums. */
+export const CONTESTED_REPLICAS: readonly DirectedSchedule[] = [
+  // An update takes two round trips.
+  ...times(3, [{ ...SWEEP, lastsMs: [150, 300] }]),
+  [packet({ kind: 'delay', links: 'all', delay: [5, 50] }, { lastsMs: [300, 1000], pausesMs: [1, 20] })],
 ];
 
 /** Faults that begin as a Linux program enters a function or takes a lock. */

@@ -100,7 +100,11 @@ export class ClassicsFirst {
   private async survey(): Promise<Classic[]> {
     const { state, drawer } = this;
     const possible = await drawer.possibleClassics();
-    if (state) state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
+    if (!state) return possible;
+    // Other hunts draw such faults often enough, and should not seem to lack them.
+    const ofEpisodes = ALL_CLASSICS.filter(({ needs }) => needs.includes('episodes')).map(({ name }) => name);
+    if (!drawer.target.quarry.episodes) state.unplayed = state.unplayed.filter((name) => !ofEpisodes.includes(name));
+    state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
     return possible;
   }
 }

@@ -48,12 +48,15 @@ async function hunted(
 const crashesOf = ({ nemeses }: RunOptions) =>
   nemeses.filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
 
+const holdsIn = (nemeses: RunOptions['nemeses']) =>
+  nemeses.reduce((sum, { name, options }) => sum + (name === 'stall' && options.at ? Number(options.rounds) : 0), 0);
+
 it('a hunt plays the classics first, in the same order for every seed, and says what it tested', async () => {
   const firstFaults = async (seed: number) =>
     (await hunted({ seed }, { runs: 4 })).requests.map(({ options: { nemeses } }) => nemeses[0]?.name);
   expect(await firstFaults(1)).toEqual(['partition', 'power', 'kill', 'pause']);
   expect(await firstFaults(2)).toEqual(await firstFaults(1));
-  expect((await hunted({}, { runs: CLASSICS.length })).lines).toEqual([
+  expect((await hunted({}, { runs: 12 })).lines).toEqual([
     expect.stringMatching(
       /^Tested: 1,200 operations and 96 confirmed faults \(12 cut, 12 delay, .*, 12 remove-member\)\.$/,
     ),
@@ -109,7 +112,29 @@ it('a server gets an audit after every episode', async () => {
   expect(requests.map(({ options }) => options.audits)).toEqual([true, true, true, true, true]);
   const { options: drawn } = requests[4] as RunRequest;
   expect(new Set(crashesOf(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
-  expect(crashesOf(drawn).length / episodesIn(drawn)).toSatisfy((share) => share > 0.5 && share < 1);
+  // Episodes with several leaders or a restricted load have fewer.
+  const spared = drawn.nemeses.filter(({ options }) => options.after === 'leader' || options.load).map(episodeOf);
+  const others = { ...drawn, nemeses: drawn.nemeses.filter((each) => !spared.includes(episodeOf(each))) };
+  expect(crashesOf(others).length / episodesIn(others)).toSatisfy((share) => share > 0.5 && share < 1);
+});
+
+it('every second drawn episode of a server takes several leaders away, and holds have a bounded share', async () => {
+  const { requests } = await hunted(ETCD, { catalogue: SERVERS, runs: 5 });
+  const { nemeses } = (requests[4] as RunRequest).options;
+  const drawn = new Set(nemeses.filter(({ options }) => !options.load).map(episodeOf));
+  const successions = new Set(nemeses.filter(({ options }) => options.until === 'next').map(episodeOf));
+  expect(successions.size / drawn.size).toSatisfy((share) => share > 0.45 && share < 0.8);
+  expect(holdsIn(nemeses)).toBeLessThanOrEqual(12 + 4 * drawn.size);
+});
+
+it('a server without a leader gets bare quorums, and as many holds as it may', async () => {
+  const etcd = { ...find('system', 'etcd', SERVERS.systems), leaderless: true };
+  const { requests } = await hunted(ETCD, { catalogue: { ...SERVERS, systems: new Map([['etcd', etcd]]) }, runs: 5 });
+  const [opening = [], drawn = []] = [requests[1], requests[4]].map((each) => each?.options.nemeses);
+  const bare = (nemeses: RunOptions['nemeses']) => nemeses.filter(({ options }) => options.after === 'quorum');
+  expect(bare(opening).map(({ name }) => name)).toEqual(['kill', 'kill']);
+  expect(new Set(bare(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'partition']));
+  expect(holdsIn(drawn)).toSatisfy((holds) => holds > 300 && holds <= 12 + 8 * 48);
 });
 
 it('a server crashes as a single node in run 5, if its adapter says that one node is a cluster', async () => {

@@ -1,0 +1,89 @@
+import { expect, it } from 'vitest';
+import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import { mostHitBy } from '../../../src/core/ports/faults.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { scheduleSchema } from '../../../src/results/store/schedule.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
+import { restInTurn } from '../../support/turns.js';
+import { CATALOGUE, played } from './played.js';
+
+const STEP = { after: 'leader', until: 'next', duration: '1ms', interval: '1ms' };
+const CUT = { name: 'partition', options: { ...STEP, shape: 'leader-minority' } };
+const LAGGARDS = { name: 'partition', options: { ...STEP, shape: 'follower-minority' } };
+
+function run(episodes: RunOptions['nemeses'][], others: Partial<RunOptions> = {}): RunOptions {
+  const nemeses = episodes.flatMap((steps, episode) =>
+    steps.map(({ name, options }, place) => ({
+      name,
+      options: { ...options, ...(place === 0 && { after: 'calm' }), episode: String(episode + 1) },
+    })),
+  );
+  const load = { rate: 4, concurrency: 20, workloadOptions: { keys: '2' } };
+  return runOptions({
+    system: 'raft',
+    nodes: 3,
+    timeLimitMs: 1000,
+    seed: 1,
+    audits: true,
+    nemeses,
+    ...load,
+    ...others,
+  });
+}
+
+const faultsIn = (events: readonly RunEvent[]) => events.filter((event) => event.kind === 'fault');
+
+const whole = await played(run([[CUT, CUT, CUT, CUT, CUT, CUT]]));
+
+it('a cut moves from leader to leader without a gap, until each node has led', () => {
+  expect(whole.record.verdict, whole.record.narrative.join(' ')).toBe('valid');
+  const faults = faultsIn(whole.events);
+  expect(faults.map(({ phase }) => phase).join(' ')).toBe(`inject ${'inject heal '.repeat(5)}heal`);
+  const cutOff = faults.filter(({ phase }) => phase === 'inject').flatMap(({ fault }) => mostHitBy(fault));
+  expect(new Set(cutOff).size).toBe(3);
+  expect(cutOff.filter((node, place) => node === cutOff[place - 1])).toEqual([]);
+});
+
+it('several leaders of an episode get updates once they are cut off', () => {
+  const injected = faultsIn(whole.events).filter(({ phase }) => phase === 'inject');
+  const tails = injected.map(({ fault, timeUs }) =>
+    whole.events.filter(
+      (event) =>
+        event.kind === 'invoke' &&
+        event.f !== 'read' &&
+        event.node === mostHitBy(fault)[0] &&
+        event.timeUs > timeUs &&
+        event.timeUs < timeUs + 1000,
+    ),
+  );
+  expect(tails.filter(({ length }) => length > 0).length).toBeGreaterThan(2);
+});
+
+it('the schedule of such a run gives the same answers', async () => {
+  const { schedule, ...options } = whole.recorder.scheduled(whole.record.options, { rule: 'any', checker: 'any' });
+  const again = await played({ ...options, schedule: scheduleSchema.parse(JSON.parse(JSON.stringify(schedule))) });
+  const answers = (events: RunEvent[]) => events.filter(({ kind }) => kind === 'ok' || kind === 'status');
+  expect(answers(again.events)).toEqual(answers(whole.events));
+});
+
+it('a sequence ends and says so if no node without a fault leads', async () => {
+  const all = { name: 'partition', options: { ...STEP, shape: 'tie' } };
+  const { events } = await played(run([[all, CUT]], { operationTimeoutMs: 1000 }));
+  expect(faultsIn(events)).toHaveLength(2);
+  expect(events).toContainEqual(
+    expect.objectContaining({ text: expect.stringContaining('no node without a fault leads') }),
+  );
+});
+
+restInTurn(it).each(['repl-skip-prevterm-check', 'elect-log-check-index-only', 'elect-no-uptodate-check'])(
+  'clients see %s without a trace',
+  async (mutant) => {
+    const steps = [CUT, CUT, LAGGARDS, CUT, CUT, CUT, CUT];
+    const options = run([steps, steps, steps, steps], {
+      systemOptions: { mutant, preVote: 'false', checkQuorum: 'false' },
+    });
+    const { record } = await played(options, { endsAtViolation: true }, withoutTraceCheckers(CATALOGUE));
+    expect(record.verdict).toBe('invalid');
+  },
+);
