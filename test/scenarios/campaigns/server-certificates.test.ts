@@ -6,6 +6,8 @@ import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { EPISODE_NEEDS } from '../../../src/campaign/strategies/certify/profiles.js';
+import { printCampaign } from '../../../src/cli/output/print-campaign.js';
+import type { Session } from '../../../src/cli/session.js';
 import { defineNemesis } from '../../../src/core/contracts/nemesis.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';
 import { testedSection } from '../../../src/results/report/campaign/tested-section.js';
@@ -144,6 +146,12 @@ describe('a certification of a server in the simulator', () => {
       summary: expect.stringMatching(/still lack .*of 40 episodes/),
       wayOut: expect.stringContaining('The budget has run out'),
     });
+    // Even if no planned run was left out.
+    const budget = { ...first.record.budget, limitMs: 2500, leftOut: [] };
+    const lines: string[] = [];
+    const session = { print: (line = '') => void lines.push(line) } as Session;
+    printCampaign({ ...first, record: { ...first.record, budget } }, session);
+    expect(lines.join('\n')).toContain('Continue: npx assay certify --resume');
     const { requests, environment } = await imagining({ store: first.environment.store });
     const { record } = await resumeCampaign(first.record.id, environment);
     expect(record.verdict).toBe('valid');
