@@ -126,7 +126,7 @@ function wayOn(tried: TriedFailure, measures: boolean, hunt: string): string {
   if (!tried.isSettled) return 'The proof has tries left: continue it with --resume.';
   if (measures) return 'Without --runs, the proof makes as many tries as it needs.';
   if (isRare(tried))
-    return `A schedule with fewer faults may fail more often: shrink its run further, and name the result. Or search the new build: ${hunt}.`;
+    return `This schedule needs a rare timing. Name another run with the same failure, or search the new build: ${hunt}.`;
   return `The schedule does not fit the new build. Search that again: ${hunt}.`;
 }
 
