@@ -56,7 +56,9 @@ nightly(describe.skipIf(lacksTools))('a quick certification of that server', () 
     expect(exitCode, stdout).toBe(0);
     expect(stdout).toMatch(/The valid runs played \d+ episodes/);
     expect(stderr).toContain('This campaign needs');
-    expect((await assay(CLASSICS, ['verify', 'latest', '--results', folder])).exitCode).toBe(0);
+    const verified = await assay(CLASSICS, ['verify', 'latest', '--results', folder]);
+    expect(verified.exitCode).toBe(0);
+    expect(verified.stdout).toMatch(/No violation in \d+ runs \(\d+ episodes\)/);
   });
 
   it('is invalid if followers do not sync their logs', { timeout: 1_800_000 }, async () => {

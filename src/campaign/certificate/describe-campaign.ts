@@ -50,7 +50,9 @@ export function statementOf(campaign: CampaignRecord): string {
     : ` ${sumByBackend(campaign)
         .map((sum) => describeBackend({ ...sum, ...totals }))
         .join()}`;
-  const tested = `${count(totals.runs, 'run')} of ${system}${where}`;
+  const episodes = campaign.runs.reduce((sum, run) => sum + (run.episodes ?? 0), 0);
+  const played = episodes > 0 ? ` (${count(episodes, 'episode')})` : '';
+  const tested = `${count(totals.runs, 'run')}${played} of ${system}${where}`;
   if (verdict === 'valid') return `No violation in ${tested}.`;
   if (verdict === 'invalid') return `Violations in ${grouped(totals.invalid)} of ${tested}.`;
   return `No violation in ${tested}, but this is too little evidence.`;

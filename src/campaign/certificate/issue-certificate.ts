@@ -11,6 +11,9 @@ import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
 
+/** The facts of a run that say nothing about what was tested on what. */
+const NO_VERSIONS = ['notTested', 'notUsed', 'refused', 'replayDoubt', 'systemCalls'];
+
 /** Whether the campaign gets a certificate when it ends. */
 export function isCertifiable(campaign: CampaignRecord): boolean {
   return isCertification(campaign) && campaign.shard === undefined;
@@ -40,8 +43,7 @@ export async function issueCertificate(
     // The run's folder may be missing: the shards of a merged campaign can be kept without their runs.
     const record = existsSync(run.file(RUN_RECORD_FILE)) ? await run.readRecord() : undefined;
     for (const [fact, value] of Object.entries(record?.facts ?? {})) {
-      if (!['notTested', 'notUsed', 'refused', 'replayDoubt'].includes(fact))
-        versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
+      if (!NO_VERSIONS.includes(fact)) versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
     }
     const hashes = await hashRun(run.path);
     runs.push({ id: runId, title, seed, verdict, reproduced, events: record?.streamHash, ...hashes });

@@ -18,7 +18,7 @@ export interface Script {
 }
 
 /** Two such faults last for somewhat more operations than each kind needs. */
-const PACE = { lastsMs: [550, 600], pausesMs: [50, 100] } as const;
+const PACE = { lastsMs: [700, 750], pausesMs: [50, 100] } as const;
 
 /** What each workload meets at least: a change of leader, and restarts. */
 const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
