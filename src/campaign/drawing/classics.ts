@@ -80,7 +80,7 @@ export const CLASSICS: readonly Classic[] = [
     [power({ target: 'one', cue: 'message' }, AT_WRITES)],
   ]),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  classic('held threads', ['pause'], ['program'], { 2: 1, 4: 2, 9: 2 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
+  classic('held threads', ['pause'], ['program'], { 2: 1, 4: 3, 9: 1 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
     ...classic('late messages', ['delay'], [], { 2: 1, 3: 2 }, [
