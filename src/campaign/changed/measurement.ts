@@ -79,7 +79,8 @@ export function luckOf(clean: Measurement, before: Before): number {
     : chanceOfLuck(reached, clean.reached);
 }
 
-function ratesOf(before: Before): Record<'reached' | 'played', FailureRate> {
+/** How often the failure occurred among the tries that reached the moment, and among all that had their faults. */
+export function ratesOf(before: Before): Record<'reached' | 'played', FailureRate> {
   if ('assumed' in before) return { reached: before, played: before };
   const { failed, reached, diverted } = before;
   // A measurement ends at a failure, which overstates the rate. Without that try, luck is exact for any true rate.

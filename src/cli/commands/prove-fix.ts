@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { type Command, Option } from 'commander';
 import { percent } from '../../campaign/changed/clean-runs.js';
+import { neededAfter, ratesOf } from '../../campaign/changed/measurement.js';
 import { afterOf, beforeOf } from '../../campaign/strategies/prove-fix/conclude-tries.js';
 import { type ProofPlan, planProof, proveFix, resumeProof } from '../../campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure, toTry } from '../../campaign/strategies/prove-fix/seen-failure.js';
@@ -70,7 +71,10 @@ Examples:
           before: beforeOf(each),
           after: afterOf(each),
         }));
-        return failures ? { failures, campaign } : { rate: plan.rate, needed: plan.needed, campaign };
+        const [first] = failures ?? [];
+        const rate = first ? ratesOf(first.before).reached : plan.rate;
+        const needed = first ? neededAfter(first.before).reached : plan.needed;
+        return { rate, needed, ...(failures && { failures }), campaign };
       };
       await performCampaign({ session, command, catalogue, earlier: earlier?.record, documentOf }, (environment) =>
         earlier ? resumeProof(earlier, plan, environment) : proveFix(plan, environment),
