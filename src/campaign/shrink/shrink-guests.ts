@@ -75,8 +75,8 @@ export async function shrinkGuests(
   const { recoveryMs, timeLimitMs, operationTimeoutMs, backend, lean } = found.scheduled;
   const search = (run: FailingRun, own: ShrinkEnvironment) =>
     lean ? shrinkServers(run, own) : shrinkOthers(run, allowance, own);
-  // A stuck cluster costs most while the run waits for it. So the tries wait only for a few elections, and get half of the
-  // time. Only the smallest of them must then fail with the whole wait, because it may just be slow.
+  // A stuck cluster costs most while the run waits for it. So the tries wait only for a few elections.
+  // Only the smallest of them must then fail with the whole wait, because it may just be slow.
   const shorterMs = 2 * operationTimeoutMs;
   const waits = [AVAILABILITY, CATCH_UP].includes(found.failure.checker) && found.atUs >= usFromMs(timeLimitMs);
   if (!waits || recoveryMs < 2 * shorterMs) return await search(found, environment);
@@ -172,10 +172,20 @@ function wholeRuns({ scheduled }: FailingRun, { whole }: FailingEpisodes): Sched
   return [whole, scheduled, schedules.withAllOperations(scheduled)];
 }
 
+/** Holds back half of the time that is left when the first run is kept. */
 function withHalfTime(environment: ShrinkEnvironment): ShrinkEnvironment {
-  const { limits, hasTime } = environment;
-  const wholeMs = limits?.leftMs?.() ?? Number.POSITIVE_INFINITY;
-  if (!Number.isFinite(wholeMs)) return environment;
-  const leftMs = () => (limits?.leftMs?.() ?? 0) - wholeMs / 2;
-  return { ...environment, limits: { ...limits, leftMs }, hasTime: () => leftMs() > 0 && hasTime?.() !== false };
+  const { limits, hasTime, onStep } = environment;
+  const wholeMs = limits?.leftMs;
+  if (!wholeMs || !Number.isFinite(wholeMs())) return environment;
+  let heldMs: number | undefined;
+  const leftMs = () => wholeMs() - (heldMs ?? 0);
+  return {
+    ...environment,
+    limits: { ...limits, leftMs },
+    hasTime: () => leftMs() > 0 && hasTime?.() !== false,
+    onStep(step) {
+      onStep?.(step);
+      heldMs ??= Math.max(0, wholeMs() / 2);
+    },
+  };
 }

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
 import { type Failure, sameFailure } from '../../results/verdict/failure.js';
@@ -257,6 +258,10 @@ export function whyGivenUp(
   }
   if (best.failure.rule !== wanted.rule) return describeRelated(wanted, best.failure);
   const { options, record } = best;
+  if (record.options.recoveryMs !== options.recoveryMs) {
+    const waited = formatDuration(usFromMs(record.options.recoveryMs));
+    return `Shrinking gave up before it had confirmed its smallest run, which got only ${waited} to recover. Its replay gets the whole time.`;
+  }
   if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;
   return `Shrinking gave up at ${left}: ${why === 'budget' ? 'its budget ended' : 'the smaller runs did not fail'}.`;

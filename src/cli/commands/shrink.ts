@@ -146,11 +146,11 @@ export function addShrink(program: Command, session: Session): void {
         if (!found.scheduled.lean) divergence = await whyNotShrinkable(found, environment, true);
         if (divergence) return undefined;
         const best = await shrinkSchedule(found, environment);
-        end.best = best;
         end.skipsLastPhase =
           best !== undefined && threads !== undefined && isOnlySlow(best.record) && !time.allowsLastPhase(best.record);
         const leftMs = () => lastMs() + budget.slackMs;
         const told = await stored(best, { ...environment, limits: { leftMs } }, time);
+        end.best = told ?? best;
         if (best && !told && (signal.aborted || leftMs() <= 0)) return { ...best.record, replay: keep(best) };
         if (told && waits && steps.length > 1) {
           // Measure the failure rate with fresh runs. The smallest run was chosen because it failed, so counting it

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { attempt } from '../../../src/campaign/shrink/attempt.js';
 import { withLeaders } from '../../../src/campaign/shrink/involved.js';
 import { shrinkGuests } from '../../../src/campaign/shrink/shrink-guests.js';
+import { whyGivenUp } from '../../../src/campaign/shrink/shrink-run.js';
 import { Tries } from '../../../src/campaign/shrink/tries.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import type { Failure } from '../../../src/results/verdict/failure.js';
@@ -63,6 +64,9 @@ it('the tries of a stuck cluster wait only briefly for it, and the last one as l
   expect(steps[0]?.[2]).toBe(2000);
   expect(steps.at(-1)).toEqual(['the whole time for recovery', 1, 33_000]);
   expect(best.record.story?.at(-1)).toContain('within 33.00 s');
+  const unconfirmed = { ...best, record: { ...best.record, options: { ...best.options, recoveryMs: 2000 } } };
+  expect(whyGivenUp(failure, best, undefined)).toBeUndefined();
+  expect(whyGivenUp(failure, unconfirmed, undefined)).toContain('which got only 2.00 s to recover');
 });
 
 it('a try gives its run for another failure only if that is asked for', async () => {
