@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
 import type { SearchOptions } from '../../../../../src/campaign/search.js';
+import { certify } from '../../../../../src/campaign/strategies/certify/certify.js';
 import { tooFewOperationsUnderFaults } from '../../../../../src/campaign/strategies/certify/operations-under-faults.js';
+import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { defineNemesis } from '../../../../../src/core/contracts/nemesis.js';
@@ -28,7 +30,7 @@ function promising(promise?: Tolerance, fields: Partial<System> = {}): Catalogue
   return { ...servers, systems: new Map([['etcd', etcd]]), backends: new Map([['sim', { ...sim, abilities }]]) };
 }
 
-async function hunted(catalogue: Catalogue, runs: number, options: Partial<SearchOptions> = {}) {
+function recordingPool() {
   const made: RunOptions[] = [];
   const pool = imaginaryPool(
     1,
@@ -38,6 +40,11 @@ async function hunted(catalogue: Catalogue, runs: number, options: Partial<Searc
       return request.measures ? { calibration: { answerMs: 7, electionMs: 400 } } : {};
     },
   );
+  return { made, pool };
+}
+
+async function hunted(catalogue: Catalogue, runs: number, options: Partial<SearchOptions> = {}) {
+  const { made, pool } = recordingPool();
   const given = { system: 'etcd', systemOptions: {}, backend: 'sim', seed: 1, ...options };
   const workload = { name: 'register', options: {} };
   const { record } = await hunt({ ...given, workload }, await smallEnvironment({ catalogue, pool, runs }));
@@ -119,26 +126,33 @@ it('a hunt refuses traitors that its runs cannot have', async () => {
   await expect(hunted(servers, 1, { withTraitors: 1 })).rejects.toThrow('--with-traitors is not possible');
 });
 
-function planned(catalogue: Catalogue) {
-  const { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs } = RUN_DEFAULTS;
-  const load = { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs };
-  return planCampaign(
-    { system: 'etcd', systemOptions: {}, profile: 'quick', backends: ['sim'], seed: 1, variedRuns: 0, ...load },
-    catalogue,
-  );
+const { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs } = RUN_DEFAULTS;
+
+const CERTIFIED: CertifyOptions = {
+  ...{ system: 'etcd', systemOptions: {}, profile: 'quick', backends: ['sim'], seed: 1, variedRuns: 0 },
+  ...{ concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs },
+  onlyWorkload: { name: 'register', options: {} },
+};
+
+async function certified(catalogue: Catalogue) {
+  const { made, pool } = recordingPool();
+  const { record } = await certify(CERTIFIED, await smallEnvironment({ catalogue, pool }));
+  return { made, record };
 }
 
 it('a certification has traitors only if they are promised, and then needs evidence about them', async () => {
-  const plain = await planned(promising());
-  expect(plain.steps.flatMap(({ options }) => traitorsIn(options))).toEqual([]);
-  expect(plain.leftOut).toContain('byzantine on sim (etcd does not promise to tolerate traitors)');
+  const plain = await certified(promising());
+  expect(plain.made.flatMap(traitorsIn)).toEqual([]);
+  expect(plain.record.leftOut).toContain('byzantine on sim (etcd does not promise to tolerate traitors)');
 
   const catalogue = promising({ traitors: 1 });
-  const { steps, faults } = await planned(catalogue);
-  expect(steps.flatMap(({ options }) => traitorsIn(options)).length).toBeGreaterThan(0);
-  expect(steps.filter(({ options }) => options.mostFaulty !== 1)).toEqual([]);
-  expect(faults[0]?.kinds).toContain('byzantine');
-  expect((await planned({ ...catalogue, backends: servers.backends })).faults[0]?.kinds).toContain('byzantine');
+  const { made, record } = await certified(catalogue);
+  expect(made.flatMap(traitorsIn).length).toBeGreaterThan(0);
+  expect(made.filter(({ mostFaulty }) => mostFaulty !== 1)).toEqual([]);
+  // No imaginary run confirms a traitor.
+  expect(record.evidence?.summary).toMatch(/still lack .*byzantine/);
+  const withoutTwins = await planCampaign(CERTIFIED, { ...catalogue, backends: servers.backends });
+  expect(withoutTwins.faults[0]?.kinds).toContain('byzantine');
 });
 
 it('operations under twins that never differed are no evidence', () => {
