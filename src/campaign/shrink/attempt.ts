@@ -84,7 +84,8 @@ export async function attempt<Options extends RunOptions>(
   const isJudged = !record.error || (record.error.code === 'spun' && record.verdict === 'invalid');
   if (!isJudged || !shown) return undefined;
   const run = failingRun(options, record, shown, recorder);
-  return { ...run, simplifiable: simplifiableOf(draws, recorder.startUs + run.atUs) };
+  const ownUs = run.involved.invokedUs.map((timeUs) => recorder.startUs + timeUs);
+  return { ...run, simplifiable: simplifiableOf(draws, recorder.startUs + run.atUs, ownUs) };
 }
 
 /**

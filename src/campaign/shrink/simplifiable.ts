@@ -15,9 +15,18 @@ export const MOST_SIMPLIFIED = 16;
 /** A shrinker offers its biggest steps first, and may offer thousands. */
 const MOST_CHOICES = 100;
 
-/** The last operations up to that time, each with the number of its simpler ones. */
-export function simplifiableOf(draws: readonly Draw[], untilUs: Micros): Simplifiable[] {
-  const last = draws.filter(({ timeUs }) => timeUs <= untilUs).slice(-MOST_SIMPLIFIED);
+/**
+ * The operations of a violation and then the last ones before it, each with the number of its simpler ones.
+ *
+ * @param ownUs when the violation's operations were invoked
+ */
+export function simplifiableOf(draws: readonly Draw[], untilUs: Micros, ownUs: readonly Micros[]): Simplifiable[] {
+  const isOwn = ({ timeUs }: Draw) => Number(ownUs.includes(timeUs));
+  const before = draws.filter(({ timeUs }) => timeUs <= untilUs);
+  const last = before
+    .toSorted((left, right) => isOwn(left) - isOwn(right))
+    .slice(-MOST_SIMPLIFIED)
+    .sort((left, right) => left.timeUs - right.timeUs);
   return last.map((draw) => ({ number: draw.number, choices: choicesOf(draw) }));
 }
 
