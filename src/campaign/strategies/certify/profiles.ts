@@ -53,7 +53,7 @@ export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
 export const EPISODE_NEEDS: Readonly<
   Record<ProfileName, Record<'episodes' | 'faultsOfEachKind' | 'episodesOfEachWorkload', number>>
 > = {
-  quick: { episodes: 80, faultsOfEachKind: 1, episodesOfEachWorkload: 1 },
+  quick: { episodes: 60, faultsOfEachKind: 1, episodesOfEachWorkload: 1 },
   standard: { episodes: 500, faultsOfEachKind: 5, episodesOfEachWorkload: 4 },
   thorough: { episodes: 3000, faultsOfEachKind: 20, episodesOfEachWorkload: 8 },
 };
