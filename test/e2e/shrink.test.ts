@@ -26,7 +26,8 @@ it('a failed run shrinks to a story, a report and a file that repeats it anywher
   expect(file('story.txt')).toContain(story?.at(-1));
   expect(file('report.html')).toContain('How it happened');
   expect(await replayed(file('schedule.json'))).toMatchObject({ exitCode: 1 });
-  expect((await quickAssay(folder, ['prove-fix', id])).stderr).toContain('follows a schedule');
+  const unfixed = await quickAssay(folder, ['prove-fix', id]);
+  expect(unfixed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('is still there') });
 });
 
 inTurn(it)('shrinking that cannot repeat a failure says that it gave up, and leaves the schedule', async () => {

@@ -191,7 +191,7 @@ export class NearbyStrategy implements Strategy {
   private requestOf({ failure }: TriedFailure, options: RunOptions, { kind, number }: TryId): RunRequest {
     const timing = number === 0 ? 'its own timing' : `${kind ? `${kind} ` : ''}timing ${number % TIMINGS_OF_SEED}`;
     return {
-      title: `the try of ${nameOf(failure)} with ${timing} (${options.backend})`,
+      title: `the schedule of ${nameOf(failure)} with ${timing} (${options.backend})`,
       options,
       keeps: 'failed',
       observes: 'course',
