@@ -94,7 +94,7 @@ describe('a certification of a server in the simulator', () => {
     const { record, requests } = await certified({}, { onlyWorkload: undefined, variedRuns: undefined });
     expect(record.plan?.needs?.episodes).toBe(EPISODE_NEEDS.quick.episodes);
     const titles = requests.map(({ title }) => title);
-    const breadth = titles.slice(0, titles.indexOf('episodes 3 (sim)'));
+    const breadth = titles.slice(0, titles.indexOf('run 3 of episodes (sim)'));
     const runs = record.runs.filter(({ title }) => breadth.includes(title));
     expect([...kindsIn(runs)]).toEqual(expect.arrayContaining(record.plan?.faults[0]?.kinds ?? ['some']));
     expect(record.plan?.needs?.workloads.length).toBeGreaterThan(3);
@@ -102,6 +102,17 @@ describe('a certification of a server in the simulator', () => {
       new Set(record.plan?.needs?.workloads),
     );
     expect(record.classics?.completed?.run).toBe(2);
+  });
+
+  it('waits for other nodes to serve only under a fault that takes its node away', async () => {
+    const { requests } = await certified();
+    const steps = requests
+      .filter(({ title }) => title.startsWith('each kind'))
+      .flatMap(({ options }) => options.nemeses);
+    const waits = (kind: string) => steps.find(({ options }) => options.kind === kind)?.options.until === 'served';
+    expect(steps.map(({ options }) => options.kind)).toEqual(expect.arrayContaining(['jump', 'duplicate']));
+    // A leader with a wrong clock goes on leading, so that wait would last until its timeout.
+    expect(['unreadable', 'jump', 'duplicate'].filter(waits)).toEqual(['unreadable']);
   });
 
   it('counts no inconclusive run as evidence, and plays its classics again', async () => {
@@ -155,12 +166,12 @@ describe('a certification of a server in the simulator', () => {
     const { requests, environment } = await imagining({ store: first.environment.store });
     const { record } = await resumeCampaign(first.record.id, environment);
     expect(record.verdict).toBe('valid');
-    expect(requests.map(({ title }) => title)).not.toContain('episodes 1 (sim)');
+    expect(requests.map(({ title }) => title)).not.toContain('run 1 of episodes (sim)');
     await expect(resumeCampaign(record.id, environment)).rejects.toThrow('is complete');
   });
 
   it('repeats a run in which a node spun when it is resumed, although other runs have given the episodes', async () => {
-    const title = 'episodes 3 (sim)';
+    const title = 'run 3 of episodes (sim)';
     const spun = { verdict: 'unknown', stoppedBy: 'harness', doubt: { reason: 'spun', summary: 'n1 spins.' } } as const;
     const first = await certified({ change: (request) => request.title === title && spun });
     const { options } = first.requests.find((request) => request.title === title) as RunRequest;

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, find } from '../../../run/catalogue/catalogue.js';
@@ -18,7 +19,7 @@ export interface Script {
 }
 
 /** Two such faults last for somewhat more operations than each kind needs. */
-const PACE = { lastsMs: [700, 750], pausesMs: [50, 100] } as const;
+const PACE = { lastsMs: [800, 850], pausesMs: [50, 100] } as const;
 
 /** What each workload meets at least: a change of leader, and restarts. */
 const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
@@ -27,15 +28,17 @@ const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
 export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: number): Promise<Script[]> {
   const { catalogue } = drawer.target;
   const possible = await drawer.possibleClassics();
-  const specs = [
-    ...lack.kinds.flatMap((kind) => nemesisFor(kind, catalogue.nemeses.keys(), catalogue) ?? []),
-    ...lack.nemeses.map((name) => ({ name, options: {} })),
+  const hasSpare = drawer.target.plain(0).nodes >= 3;
+  const episodes = [
+    ...lack.kinds.flatMap((kind) => {
+      const spec = nemesisFor(kind, catalogue.nemeses.keys(), catalogue);
+      return spec ? episodeWith(spec, hasSpare && hasTrait(kind, 'takes-away')) : [];
+    }),
+    ...lack.nemeses.map((name) => episodeWith({ name, options: {} }, false)),
   ];
   const faults = [
     ...possible.filter(({ name }) => lack.classics.includes(name)),
-    ...new Map(
-      specs.map((spec) => episodeWith(spec, drawer.target.plain(0).nodes >= 3)).map((each) => [each.name, each]),
-    ).values(),
+    ...new Map(episodes.map((each) => [each.name, each])).values(),
   ];
   const runs = Math.ceil(faults.length / mostEpisodes);
   const usual = possible.filter(({ name }) => OF_A_WORKLOAD.some((each) => each.name === name));
@@ -72,10 +75,10 @@ export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: 
 /**
  * An episode that has only this nemesis, in the form in which the classics are played.
  *
- * @param canServe whether the cluster can serve under a fault. Each fault then lasts until it has done so.
+ * @param isReplaced whether other nodes take the place of the one that a fault hits. It then lasts until they serve.
  */
-function episodeWith({ name, options }: NemesisSpec, canServe: boolean): Classic {
-  const waits = { after: 'calm', ...(canServe && { until: 'served' }) };
+function episodeWith({ name, options }: NemesisSpec, isReplaced: boolean): Classic {
+  const waits = { after: 'calm', ...(isReplaced && { until: 'served' }) };
   const schedules = [twice([{ name, options: { ...(options as Record<string, string>), ...waits }, ...PACE }])];
   return { name: [name, ...Object.values(options)].join(' '), kinds: [], needs: [], schedules, ofServers: {} };
 }

@@ -178,7 +178,7 @@ export class EpisodeGathering {
         let { done, value } = await turns.next();
         for (; !done && value === 'wait'; { done, value } = await turns.next()) yield value;
         if (done) end();
-        else yield counted(value, `episodes ${++number} (${needs.backend})`);
+        else yield counted(value, `run ${++number} of episodes (${needs.backend})`);
       },
     };
   }
