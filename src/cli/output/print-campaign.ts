@@ -250,11 +250,12 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       origin &&
         (shown?.runId === origin
           ? `  Shrink: ${shrinkCommand(failure, results, origin)}`
-          : `  ${story?.isWhole ? 'Nothing was removed from' : 'Shrunk from'}: ${origin}`),
+          : `  ${story?.isWhole ? 'Turned into a schedule, but not made smaller' : 'Shrunk from'}: ${origin}`),
       story?.isUnfinished &&
         story.runId !== origin &&
         `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx assay shrink ${runWord(results, story.runId)}`,
-      failure.unstored && `  Smallest so far: ${fromHere(failure.unstored, results)}`,
+      failure.unstored &&
+        `  ${failure.gaveUp ? 'Its schedule' : 'Smallest so far'}: ${fromHere(failure.unstored, results)}`,
       ...signs.flatMap((sign) => [
         `  ${describeSign(sign, failure)}`,
         sign.smallest && `  ${replayLine(sign.smallest, place)}`,

@@ -68,7 +68,7 @@ async function shrunkFirst(
   onPlan?.(`${nameOf(failure)}: shrinking its run first, so that tries are short.`);
   const endMs = budget.spentMs() + Math.min(SHRINKING.mostMs, SHRINKING.shareOfBudget * budget.limitMs);
   const threads = ShrinkThreads.of(options, jobs, catalogue);
-  const { story } = await shrinkFailure(found, failure, {
+  const { story, gaveUp } = await shrinkFailure(found, failure, {
     catalogue,
     store,
     signal,
@@ -79,6 +79,8 @@ async function shrunkFirst(
     limits: { leftMs: budget.leftMs },
     onProgress: (progress) => onProgress?.(progress, { number: 1, of: 0, title: `shrinking ${nameOf(failure)}` }),
   }).finally(() => threads?.close());
+  const further = `npx assay shrink ${story?.runId ?? found.id} --budget 10m`;
+  if (gaveUp) onPlan?.(`${gaveUp} If the tries take too long, run \`${further}\`, and prove its result.`);
   const shrunk = story && (await failureInRun(store.open(story.runId), failure));
   // The tries look for this failure, so a run that was shrunk to a related one does not serve.
   return shrunk && shrunk.failure.rule === failure.rule ? shrunk.options : undefined;
