@@ -103,7 +103,7 @@ export async function performCampaign(
       onProgress: (progress, { number, of, title }) =>
         view.update(
           progress,
-          `${search ? `${describeSearch(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${title} · `,
+          `${search ? `${describeSearch(search, told.length)} · ` : of > 0 ? `${number} of ${of} ` : ''}${title} · `,
         ),
       onOutlook: view.expect,
       onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
@@ -121,7 +121,7 @@ export async function performCampaign(
       },
       onCounted(record, run) {
         search = record.search && record;
-        if (search) return view.show(describeSearch(search));
+        if (search) return view.show(describeSearch(search, told.length));
         const { runId, verdict, failure, title, headline } = run;
         // Announce only the first run with each cause. The summary counts the others.
         if (
@@ -146,11 +146,11 @@ export async function performCampaign(
   return campaign;
 }
 
-function describeSearch(record: CampaignRecord): string {
+/** @param told the violations that have been told. The record lacks those of runs in progress. */
+function describeSearch(record: CampaignRecord, told: number): string {
   const { tally = [], wallMs, hunt, known } = record;
-  const failures = byCause(record);
-  const found =
-    failures.length > 0 ? `${count(failures.length, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
+  const failures = byCause(record).length || told;
+  const found = failures > 0 ? `${count(failures, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));
   return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · coverage ${grouped(hunt.reached.length)}` : ''}`;
 }
