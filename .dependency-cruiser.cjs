@@ -104,10 +104,11 @@ module.exports = {
     },
     {
       name: 'only-hunts-import-the-hunt',
-      comment: 'What a hunt shares with other campaigns belongs in src/campaign/drawing.',
+      comment:
+        'What a hunt shares with other campaigns belongs in src/campaign/drawing. Its whole runs come from server-hunt.ts.',
       severity: 'error',
       from: { path: '^src/campaign/', pathNot: '^src/campaign/(strategies/hunt/|merge-shards)' },
-      to: { path: '^src/campaign/strategies/hunt/' },
+      to: { path: '^src/campaign/strategies/hunt/', pathNot: '/server-hunt\\.ts$' },
     },
     {
       name: 'only-the-docker-backend-speaks-docker',

@@ -1,4 +1,5 @@
 import type { FaultKind } from '../../core/ports/faults.js';
+import type { ClassicsState, HuntState } from '../../results/store/strategy-states.js';
 import type { Family } from './families.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
@@ -110,6 +111,20 @@ export const CLASSICS: readonly Classic[] = [
 
 /** The classics of a hunt whose guests are to have traitors. */
 export const ALL_CLASSICS: readonly Classic[] = [TWINNED_LEADER, ...CLASSICS];
+
+/** The state of a campaign before its first run. */
+export function unplayedClassics(hasTwins = false): ClassicsState {
+  return { unplayed: (hasTwins ? ALL_CLASSICS : CLASSICS).map(({ name }) => name), impossible: [] };
+}
+
+/** The classics that no shard has played. */
+export function mergeClassics(shards: readonly Pick<HuntState, 'classics'>[]): ClassicsState | undefined {
+  const states = shards.flatMap(({ classics }) => classics ?? []);
+  const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
+  const impossible = [...new Set(states.flatMap((state) => state.impossible))];
+  const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
+  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...(completed && { completed }) };
+}
 
 /** The runs of a server that play each classic once, and briefly. */
 const OPENING_RUNS = 2;

@@ -3,8 +3,9 @@ import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.
 import { mostlyWaits, runsServers } from '../../core/contracts/traits.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { Calibration } from '../../results/store/calibration.js';
-import { type Catalogue, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, find, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
+import { hasThreads } from '../../run/plan/unsupported-faults.js';
 import { inEpisodes } from './draw-episodes.js';
 import { exposed, exposingOutline } from './exposure.js';
 import type { Need } from './families.js';
@@ -80,6 +81,14 @@ export function hasCommands(
   const system = findSystem(quarry, catalogue);
   const name = quarry.workload?.name ?? (system.lacksClient && TEST_COMMANDS);
   return Boolean(name && runsCommands({ system, workload: findWorkload(system, name, catalogue) }));
+}
+
+/** Whether the nodes are servers that the simulator runs as Linux programs. Their hunts play episodes. */
+export async function hasCostlyStart(quarry: Quarry, catalogue: Catalogue): Promise<boolean> {
+  const { system, backend, traits } = placeOf(quarry, catalogue);
+  if (!areGuests(system, traits) || nodeTraitsOf(system).program) return false;
+  const options = parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
+  return hasThreads(await find('backend', backend, catalogue.backends).abilities(system, undefined, options));
 }
 
 export function kindOf(quarry: Quarry, catalogue: Catalogue): ClusterKind {

@@ -9,10 +9,10 @@ import type {
 } from '../../../results/store/campaign-record.js';
 import { calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
+import { mergeClassics } from '../../drawing/classics.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
-import { mergeClassics } from '../hunt/classics-first.js';
 import { sumOfReaches } from './campaign-coverage.js';
 import { describeReplaced } from './more-evidence.js';
 import { hasNewViolation, judgeNeeds } from './needs.js';

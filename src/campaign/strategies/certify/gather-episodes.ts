@@ -4,15 +4,12 @@ import type { CampaignRecord, CampaignRun } from '../../../results/store/campaig
 import { RunFolder } from '../../../results/store/results.js';
 import { episodeOf, episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
-import { RunDrawer } from '../../drawing/draw-run.js';
+import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
 import { oneRun, type Peek, type Turn } from '../../strategy.js';
-import { unplayedClassics } from '../hunt/classics-first.js';
-import type { Hunt, HuntedCluster } from '../hunt/clusters/hunted-cluster.js';
-import { simulatedServers } from '../hunt/clusters/simulated-servers.js';
-import { ofFewRuns } from '../hunt/horizon.js';
-import { huntStrategy } from '../hunt/hunt-strategy.js';
+import type { TimeBudget } from '../../time-budget.js';
+import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
 import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
 import { foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
 import type { CertifyOptions } from './options.js';
@@ -46,7 +43,7 @@ export class EpisodeGathering {
   private hasBreadth = false;
   /** The episodes of the runs that have begun, and the sum of their {@link COSTS}. */
   private readonly begun = { episodes: 0, cost: 0 };
-  private readonly hunt: Hunt;
+  private readonly hunt: ServerHunt;
   private readonly options: CertifyOptions;
   readonly ahead: number;
 
@@ -55,31 +52,35 @@ export class EpisodeGathering {
     private readonly record: CampaignRecord,
     private readonly needs: Needs,
     { options, catalogue }: PlannedCampaign,
-    environment: Hunt['environment'],
+    private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
     private readonly onRun: (run: RunSummary) => void,
   ) {
     const { system, systemOptions, nodes, onlyWorkload: workload, seed, calibration, startTimeoutMs } = options;
-    const quarry = { system, systemOptions, nodes, workload, backend: needs.backend };
-    const drawer = new RunDrawer({ ...quarry, episodes: true }, catalogue);
-    const shards = record.shard?.of ?? 1;
-    const state = { lastRun: 0, reached: [], leads: [] };
+    const hunted = {
+      system,
+      systemOptions,
+      nodes,
+      workload,
+      backend: needs.backend,
+      seed,
+      calibration,
+      startTimeoutMs,
+    };
     this.options = options;
-    this.hunt = { options: { ...quarry, seed, calibration, startTimeoutMs }, environment, drawer, state, shards };
-    this.ahead = ofFewRuns(shards).ahead;
+    this.hunt = new ServerHunt(hunted, record, { ...environment, catalogue });
+    this.ahead = this.hunt.ahead;
   }
 
   async *turns(peek: Peek): Turns {
     const { record, needs, hunt } = this;
     const failed = this.takeUnfinished();
-    record.classics ??= unplayedClassics((await (await hunt.drawer.possible()).treason()) === 'twins');
-    hunt.state.classics = record.classics;
-    const cluster = await simulatedServers(hunt);
+    const hunted = await hunt.begin(peek);
     for (const run of failed) yield this.repeating(run);
     if (failed.length > 0) yield 'wait';
-    const runs = this.huntedRuns(cluster, peek);
-    for (let number = await this.openingOf(cluster); number > 0 && !this.hasEnded(); number--) yield* runs.next();
+    const runs = this.huntedRuns(hunted);
+    for (let number = hunted.opening; number > 0 && !this.hasEnded(); number--) yield* runs.next();
     yield 'wait';
-    if (!this.hasEnded() && (await cluster.measure?.(peek))) yield* this.scripted();
+    if (!this.hasEnded() && (await hunted.measure())) yield* this.scripted();
     this.hasBreadth = true;
     while (!this.hasEnded()) {
       if (this.episodesToBegin() <= 0) yield 'wait';
@@ -92,7 +93,7 @@ export class EpisodeGathering {
       yield 'wait';
     }
     yield 'wait';
-    if (record.budget && !hunt.environment.budget.hasTime() && !isMet(lackOf(needs, record)))
+    if (record.budget && !this.environment.budget.hasTime() && !isMet(lackOf(needs, record)))
       record.budget.isUsedUp = true;
     this.isOver = true;
   }
@@ -141,7 +142,7 @@ export class EpisodeGathering {
   /** Makes a stored run again, with the same seed and faults. */
   private repeating({ runId, title, judgesService }: CampaignRun): Turn {
     const request = async (): Promise<RunRequest> => {
-      const folder = new RunFolder(join(this.hunt.environment.store.path, runId));
+      const folder = new RunFolder(join(this.environment.store.path, runId));
       const options = optionsToRepeat(await folder.readRecord());
       return { title, options, judgesService, keeps: 'always', endsEarly: true, playsAllEpisodes: true };
     };
@@ -154,19 +155,9 @@ export class EpisodeGathering {
     return this.running.has(title) || [...runs, ...varied].some((run) => run.title === title);
   }
 
-  /** The number of the hunt's runs after which each classic has had its turn. */
-  private async openingOf(cluster: HuntedCluster): Promise<number> {
-    const possible = await this.hunt.drawer.possibleClassics();
-    const numbers = Array.from({ length: 2 * possible.length }, (_, index) => index + 1);
-    const firstOf = (classic: (typeof possible)[number]) =>
-      numbers.find((number) => cluster.classicsOf?.(number, [classic]).length) ?? 1;
-    return Math.max(1, ...possible.map(firstOf));
-  }
-
   /** Takes the hunt's turns one at a time, and passes over those that an earlier part of the campaign has made. */
-  private huntedRuns(cluster: HuntedCluster, peek: Peek): { next(): Turns } {
-    const { record, needs, hunt } = this;
-    const turns = huntStrategy(hunt, cluster, record).turns(peek) as Turns;
+  private huntedRuns({ turns }: HuntedRuns): { next(): Turns } {
+    const { needs } = this;
     let number = 0;
     const end = () => {
       this.isOver = true;

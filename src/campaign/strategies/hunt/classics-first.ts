@@ -1,23 +1,10 @@
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
-import type { ClassicsState, HuntState } from '../../../results/store/strategy-states.js';
-import { ALL_CLASSICS, CLASSICS, type Classic } from '../../drawing/classics.js';
+import type { ClassicsState } from '../../../results/store/strategy-states.js';
+import { ALL_CLASSICS, type Classic } from '../../drawing/classics.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import type { Drawn } from '../../drawing/fresh-run.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { HuntedCluster } from './clusters/hunted-cluster.js';
-
-export function unplayedClassics(hasTwins = false): ClassicsState {
-  return { unplayed: (hasTwins ? ALL_CLASSICS : CLASSICS).map(({ name }) => name), impossible: [] };
-}
-
-/** The classics that no shard has played. */
-export function mergeClassics(shards: readonly Pick<HuntState, 'classics'>[]): ClassicsState | undefined {
-  const states = shards.flatMap(({ classics }) => classics ?? []);
-  const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
-  const impossible = [...new Set(states.flatMap((state) => state.impossible))];
-  const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
-  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...(completed && { completed }) };
-}
 
 /** Gives the first runs of a hunt the classics, and keeps in its state which are still to be played. */
 export class ClassicsFirst {

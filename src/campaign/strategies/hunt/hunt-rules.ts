@@ -7,8 +7,8 @@ import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { runsIn } from '../../../results/verdict/tally.js';
+import { mergeClassics } from '../../drawing/classics.js';
 import type { Rules } from '../../strategy.js';
-import { mergeClassics } from './classics-first.js';
 import { huntFileOf } from './hunt-file.js';
 
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further sequence or episode of a run counts as one. */

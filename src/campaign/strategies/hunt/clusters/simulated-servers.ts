@@ -1,12 +1,8 @@
-import { areGuests, nodeTraitsOf } from '../../../../core/contracts/node-traits.js';
 import { episodesIn } from '../../../../results/store/run-record.js';
 import { CUT_OFF } from '../../../../results/verdict/cut-off-checks.js';
-import { type Catalogue, find } from '../../../../run/catalogue/catalogue.js';
-import { parseOptions } from '../../../../run/catalogue/parse-options.js';
-import { hasThreads } from '../../../../run/plan/unsupported-faults.js';
+import { find } from '../../../../run/catalogue/catalogue.js';
 import { RememberedCalibration } from '../../../calibration/remembered.js';
 import { classicsOfServer, TWINNED_LEADER } from '../../../drawing/classics.js';
-import { placeOf, type Quarry } from '../../../drawing/target.js';
 import { isInterrupted, type RunSummary } from '../../../run-summary.js';
 import { ofFewRuns } from '../horizon.js';
 import { firstRun } from './first-run.js';
@@ -23,14 +19,6 @@ const ONLY_MEASURING = {
   observes: 'calibration',
   endsEarly: true,
 } as const;
-
-/** Whether the nodes are servers that the simulator runs as Linux programs. Their hunts play episodes. */
-export async function hasCostlyStart(quarry: Quarry, catalogue: Catalogue): Promise<boolean> {
-  const { system, backend, traits } = placeOf(quarry, catalogue);
-  if (!areGuests(system, traits) || nodeTraitsOf(system).program) return false;
-  const options = parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
-  return hasThreads(await find('backend', backend, catalogue.backends).abilities(system, undefined, options));
-}
 
 /** The first episodes of the first run measure, and the pace is remembered. A run ends by itself when the budget does. */
 export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {

@@ -1,0 +1,54 @@
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { type Classic, unplayedClassics } from '../../drawing/classics.js';
+import { RunDrawer } from '../../drawing/draw-run.js';
+import type { SearchOptions } from '../../search.js';
+import type { Peek, Turn } from '../../strategy.js';
+import type { Hunt } from './clusters/hunted-cluster.js';
+import { simulatedServers } from './clusters/simulated-servers.js';
+import { ofFewRuns } from './horizon.js';
+import { huntStrategy } from './hunt-strategy.js';
+
+/** The runs of a hunt that has begun. */
+export interface HuntedRuns {
+  /** One for each run, from the first. They end only if the cluster does not start, or the time is up. */
+  readonly turns: AsyncGenerator<Turn | 'wait'>;
+  /** After so many runs, each classic has had its turn. */
+  readonly opening: number;
+  /** Measures the pace if no run has. Returns false if that was interrupted. */
+  measure(): Promise<boolean>;
+}
+
+/** The hunt of a server in the simulator, for a campaign that makes its runs and judges them by other rules. */
+export class ServerHunt {
+  readonly drawer: RunDrawer;
+  /** See `Strategy.ahead`. */
+  readonly ahead: number;
+  private readonly hunt: Hunt;
+
+  /** @param record keeps which classics are still to be played */
+  constructor(
+    options: SearchOptions,
+    private readonly record: CampaignRecord,
+    environment: Hunt['environment'],
+  ) {
+    const shards = record.shard?.of ?? 1;
+    this.drawer = new RunDrawer({ ...options, episodes: true }, environment.catalogue);
+    this.ahead = ofFewRuns(shards).ahead;
+    this.hunt = { options, environment, drawer: this.drawer, state: { lastRun: 0, reached: [], leads: [] }, shards };
+  }
+
+  async begin(peek: Peek): Promise<HuntedRuns> {
+    const { drawer, hunt, record } = this;
+    record.classics ??= unplayedClassics((await (await drawer.possible()).treason()) === 'twins');
+    hunt.state.classics = record.classics;
+    const cluster = await simulatedServers(hunt);
+    const possible = await drawer.possibleClassics();
+    const numbers = Array.from({ length: 2 * possible.length }, (_, index) => index + 1);
+    const firstOf = (classic: Classic) => numbers.find((number) => cluster.classicsOf?.(number, [classic]).length) ?? 1;
+    return {
+      turns: huntStrategy(hunt, cluster, record).turns(peek) as HuntedRuns['turns'],
+      opening: Math.max(1, ...possible.map(firstOf)),
+      measure: async () => (await cluster.measure?.(peek)) ?? true,
+    };
+  }
+}
