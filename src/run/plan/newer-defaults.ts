@@ -31,6 +31,12 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
     if (hasGuests && (isOn || !schedule)) all[name] = isOn;
   }
   // Other nodes get it with an episode that has its own load, and keep it in their schedule.
-  const readsFirst = options.readsFirst ?? options.nemeses.some((each) => (each.options.load ?? 'all') !== 'all');
-  return !hasGuests && readsFirst ? { ...all, readsFirst } : all;
+  const isDefault = options.nemeses.some(restrictsLoad);
+  const { readsFirst = isDefault } = options;
+  return !hasGuests && (readsFirst || isDefault) ? { ...all, readsFirst } : all;
+}
+
+/** A user's nemesis may have an option `load` of its own. */
+function restrictsLoad({ options: { load } }: RunOptions['nemeses'][number]): boolean {
+  return load === 'reads' || load === 'updates' || load === 'none';
 }

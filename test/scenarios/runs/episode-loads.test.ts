@@ -11,6 +11,7 @@ import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { withNewerDefaults } from '../../../src/run/plan/newer-defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
+import { replayCommand } from '../../../src/run/record/replay-command.js';
 import { CATALOGUE, played } from './played.js';
 
 const CUT = { shape: 'isolate-leader', after: 'calm', until: 'served', interval: '200ms', duration: '1s' };
@@ -165,6 +166,14 @@ it('fresh runs of guests read first, and older schedules do not', () => {
   expect(withNewerDefaults(run([]), true).readsFirst).toBe(true);
   expect(withNewerDefaults(run([]), false).readsFirst).toBeUndefined();
   expect(withNewerDefaults(run([], { schedule: { faults: [] } }), true).readsFirst).toBeUndefined();
+});
+
+it('other nodes read first only with a restricted load, and their command says if that was turned off', async () => {
+  expect(withNewerDefaults(run(['reads']), false).readsFirst).toBe(true);
+  const nemeses = [{ name: 'busy-cpu', options: { load: '0.8' } }];
+  expect(withNewerDefaults(run([], { nemeses }), false).readsFirst).toBeUndefined();
+  const { options } = await planRun(run(['reads'], { readsFirst: false }), CATALOGUE);
+  expect(replayCommand(options)).toContain('--turn-off reads-first');
 });
 
 it.each([
