@@ -50,13 +50,16 @@ const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
 const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
 /**
- * Every second episode belongs to the families that are frequent. The others of this many `episodes` in a row have the families of the first of them, and one of the `shares` of the others. So no fault
- * dominates or excuses all episodes, and some repeat one thing often enough to reach a deep state.
+ * Every second episode belongs to the families that are frequent. The others of this many `episodes` in a row have the
+ * families of the first of them, and one of the `shares` of the others. So no fault dominates or excuses all episodes, and
+ * some repeat one thing often enough to reach a deep state.
  */
 const CHAPTER = { episodes: 6, shares: [0, 0.2, 0.5] } as const;
 
-/** A hold costs about a tenth of an episode. A drawn run gets so many to begin with, and so many more for each episode.
- * Without a leader there are no elections to compete with. */
+/**
+ * A hold costs about a tenth of an episode. A drawn run gets so many to begin with, and so many more for each episode.
+ * Without a leader there are no elections to compete with.
+ */
 const HOLDS = { atFirst: 12, perEpisode: 3, withoutLeader: 8 } as const;
 
 /** The run of which a drawn one is a later episode. Its cluster is given. */

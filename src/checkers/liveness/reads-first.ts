@@ -46,7 +46,8 @@ interface Wait {
  *
  * A cluster that is merely slow must not be blamed. So the nodes must be settled for the whole wait: all are up and in
  * one term, one of them leads, and no status changes. Then one update must succeed at once, and right after it a read.
- * A client that had asked in vain must be served too, or it may just have stayed with a follower. Only the start of the recovery is judged, where the run asks the leader itself.
+ * A client that had asked in vain must be served too, or it may just have stayed with a follower. Only the start of the
+ * recovery is judged, where the run asks the leader itself.
  */
 export class ReadsFirst {
   /** The latest read that succeeded. Only its repetitions count, because a client may fail on a key that nobody wrote. */
