@@ -278,6 +278,18 @@ describe('partition', () => {
     );
   });
 
+  it('bridge: that is the victim of a sequence only with until=next, so older sequences keep their cuts', () => {
+    const cutOf = (more: object, until: string) => {
+      const own = context(partition, { shape: 'bridge' }, 5, 1);
+      return partition.next({ ...own, options: { ...own.options, until }, ...more })?.faults[0];
+    };
+    for (const victim of nodeIds(5)) {
+      const fault = cutOf({ victim }, 'next');
+      expect(neighbours(victim, fault?.kind === 'cut' ? fault.links : [], 5)).toHaveLength(5);
+      expect(cutOf({ victim }, 'served')).toEqual(cutOf({}, 'served'));
+    }
+  });
+
   it('isolate-leader: only the leader is cut off, in both directions', () => {
     const links = cut('isolate-leader', 5, 3);
     expect(neighbours('n2', links, 5)).toEqual(['n2']);
