@@ -93,10 +93,13 @@ export class NearbyStrategy implements Strategy {
     if (proof.measures) {
       const mostTries = Math.ceil((proof.runs - index + 1) / parts);
       await triesOf(changed, build, { mostTries, isEnough: () => false });
-    } else if (traitsOf(options.backend, environment.catalogue).replayable && index === 1) {
+    }
+    // A failure may need its own timing, so no number of other tries stands in for these.
+    const hasFailed = () => measurementOf(tried.after).failed > 0;
+    if (traitsOf(options.backend, environment.catalogue).replayable && index === 1 && !hasFailed()) {
       await triesOf(changed, { ...build, width: 1 }, { kind: 'close', mostTries: CLOSE_TRIES });
     }
-    if (this.isStopped || measurementOf(tried.after).failed > 0) return;
+    if (this.isStopped || hasFailed()) return;
     if (!tried.assumed && !tried.isInherited) await this.measureOld(tried, peek);
     if (this.isStopped || proof.measures || isTooRare(beforeOf(tried), build.mostTries)) return;
     const tryMs = this.took.tries > 0 ? this.took.ms / this.took.tries : undefined;

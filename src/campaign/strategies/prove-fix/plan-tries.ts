@@ -12,6 +12,9 @@ import { type FailureToTry, failureInRun } from './tried-failures.js';
 /** The most time for shrinking a run with episodes first. */
 const SHRINKING = { mostMs: 30_000, shareOfBudget: 1 / 3 } as const;
 
+/** If so many tries have hardly failed, the failure is rarer than any rate that a proof would assume. */
+const TELLING_TRIES = 20;
+
 interface Change {
   /** The options that replace those of the failed run. */
   readonly systemOptions?: RunOptions['systemOptions'] | undefined;
@@ -40,7 +43,8 @@ export async function planTries(
   const shrunk = hasOld ? await shrunkFirst(seen, environment) : undefined;
   const tried = { failure, options: shrunk ?? options, before: [], after: [], isSettled: false };
   if (givenRate !== undefined) return { ...tried, assumed: { rate: givenRate, why: '--failure-rate says so' } };
-  if (before.filter(({ outcome }) => outcome === 'failed').length > 1) return { ...tried, before, isInherited: true };
+  const isMeasured = before.filter(({ outcome }) => outcome === 'failed').length > 1;
+  if (isMeasured || (!hasOld && before.length >= TELLING_TRIES)) return { ...tried, before, isInherited: true };
   if (hasOld) return tried;
   const why = isSame(oldHash)
     ? 'no option, such as --bin, tells the new build from the old one'

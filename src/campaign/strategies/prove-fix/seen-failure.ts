@@ -7,7 +7,7 @@ import { ResultsStore, RunFolder } from '../../../results/store/results.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { isScheduleFile } from '../../../results/store/schedule-file.js';
 import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
-import { nameOf } from '../../../results/verdict/failure.js';
+import { nameOf, sameFailure } from '../../../results/verdict/failure.js';
 import { causeNameOf } from '../../../results/verdict/findings.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
@@ -109,10 +109,16 @@ async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boo
   if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
   const { tried, systemOptions = {} } = record.proof ?? {};
   const open = failuresOfProof(tried ?? [], systemOptions);
-  if (open.length > 0) return toTry(record.id, open);
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
-  if (causes.length === 0) throw noViolation(record.id);
   const folderOf = ({ runId }: CampaignRun) => new RunFolder(join(results, runId));
+  if (open.length > 0) {
+    const others = causes.filter(({ shortest }) =>
+      open.every(({ failure }) => !sameFailure(failure, shortest.failure)),
+    );
+    const seen = others.map(({ shortest }) => failureInRun(folderOf(shortest), shortest.failure));
+    return toTry(record.id, [...open, ...(await Promise.all(seen))]);
+  }
+  if (causes.length === 0) throw noViolation(record.id);
   const shown = await Promise.all(causes.map(({ shortest }) => folderOf(shortest).readRecord()));
   if (!bySeeds && (tried || !record.proof) && shown.some(needsSchedule)) {
     const failures = causes.map(({ shortest }) => failureInRun(folderOf(shortest), shortest.failure));

@@ -90,6 +90,18 @@ describe('a proof by other timings', () => {
     expect(resultOf(await proveFix(planProof(known, { seed: 2 }), rebuilt))).toMatch(/^valid: .*occurred in 5 of 10/);
   });
 
+  it('with --runs, finds a failure that needs its own timing, and then assumes no rate for it', async () => {
+    const onlyOwn: Behaviour = ({ options: { schedule } }) => ({
+      outcome: schedule?.timing || schedule?.delayUs ? 'passed' : 'failed',
+    });
+    const unfixed = await environmentOf(onlyOwn, onlyOwn);
+    const measured = await proveFix(planProof(seen('A'), { seed: 1, runs: 30, rate: 0.5 }), unfixed);
+    expect(resultOf(measured)).toMatch(/^invalid: A is still there: it occurred in 1 of 31 tries/);
+    const known = await findFailure(unfixed.store, measured.folder);
+    const shifted = await environmentOf(always('passed'), always('passed'));
+    expect(resultOf(await proveFix(planProof(known, { seed: 2 }), shifted))).toMatch(/^unknown: .*in 0 of 30 tries/);
+  });
+
   it('comes to the same result if its budget runs out and it is resumed, or if it is made in shards', async () => {
     const whole = await proveFix(planOf('A'), await environmentOf(always('passed')));
     let nowMs = 0;
