@@ -17,7 +17,7 @@ export function describeEstimate({ neededMs, isRough, isEndless, budgetMs }: Est
     const limit = hasBudget ? ` It ends with ${budget} at the latest.` : '';
     return `It is not known yet how long this campaign needs.${limit}`;
   }
-  const time = `${isRough ? 'roughly' : 'about'} ${describeLeft(neededMs)}`;
+  const time = `${isRough ? 'roughly' : 'about'} ${describeTime(neededMs)}`;
   const advice = `Give --budget ${Math.ceil((MARGIN * neededMs) / 60_000)}m, or continue later with --resume.`;
   if (isEndless) {
     if (!hasBudget) return `This search goes on until you end it${unless}.`;
@@ -29,4 +29,10 @@ export function describeEstimate({ neededMs, isRough, isEndless, budgetMs }: Est
   if (!hasBudget) return takes;
   if (neededMs > budgetMs) return `${takes} So ${budget} does not suffice. ${advice}`;
   return `${takes} So ${budget} ${MARGIN * neededMs > budgetMs ? 'should just suffice' : 'suffices'}.`;
+}
+
+/** Below five minutes, whole minutes would be too coarse. */
+function describeTime(ms: number): string {
+  const halves = Math.round(ms / 30_000);
+  return halves > 3 && halves < 10 && halves % 2 === 1 ? `${(halves - 1) / 2} min 30 s` : describeLeft(ms);
 }

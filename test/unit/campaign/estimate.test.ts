@@ -111,3 +111,8 @@ it.each([
   const estimate = { neededMs: 6 * MINUTE, isRough: false, isEndless: false, budgetMs };
   expect(describeEstimate(estimate)).toBe(`This campaign needs about 6 min in all.${sentence}`);
 });
+
+it('a short estimate has half minutes', () => {
+  const estimate = { neededMs: 145_000, isRough: true, isEndless: false, budgetMs: Number.POSITIVE_INFINITY };
+  expect(describeEstimate(estimate)).toBe('This campaign needs roughly 2 min 30 s in all.');
+});

@@ -27,8 +27,11 @@ const SPARE_TRIES = 2;
 /** A campaign gives up once it has this many inconclusive runs, and more of those than of others. */
 const MOST_UNKNOWN = 5;
 
-/** What an episode usually costs, compared with a chosen one. The first run has little load, and drawn ones have more nodes. */
-const COSTS = { first: 0.6, chosen: 1, drawn: 1.5 } as const;
+/**
+ * What an episode usually costs, compared with one of the opening. The first run has little load, a script has few
+ * episodes for its start, and drawn runs have more nodes and more leaders.
+ */
+const COSTS = { first: 0.6, opening: 1, scripted: 1.3, drawn: 1.9 } as const;
 
 /**
  * Gathers the evidence that a profile needs of a server in the simulator. Breadth comes first: the opening of a hunt,
@@ -104,7 +107,12 @@ export class EpisodeGathering {
     const chosen = this.hasBreadth ? 0 : episodesFor(lackOf(this.needs, this.record));
     const drawn = Math.max(0, this.episodesToBegin() - chosen);
     const usualCost = this.begun.cost / this.begun.episodes || 1;
-    return this.inProgress() + (chosen * COSTS.chosen + drawn * COSTS.drawn) / usualCost;
+    return this.inProgress() + (chosen * COSTS.scripted + drawn * COSTS.drawn) / usualCost;
+  }
+
+  private costOf({ measures, number }: RunRequest): number {
+    if (measures) return COSTS.first;
+    return number === undefined ? COSTS.scripted : this.hasBreadth ? COSTS.drawn : COSTS.opening;
   }
 
   private inProgress(): number {
@@ -226,7 +234,7 @@ export class EpisodeGathering {
         const episodes = episodesOf(request.options);
         running.set(title, episodes);
         this.begun.episodes += episodes;
-        this.begun.cost += episodes * COSTS[proposed.measures ? 'first' : this.hasBreadth ? 'drawn' : 'chosen'];
+        this.begun.cost += episodes * this.costOf(proposed);
         return request;
       },
       leaveOut: () => {
