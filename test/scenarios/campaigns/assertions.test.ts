@@ -70,7 +70,7 @@ describe('a hunt by episodes', () => {
       return { calibration: { answerMs: 7, electionMs: 400 }, cameTrue };
     };
     const catalogue = withImaginaryServers(await loadCatalogue('.'));
-    const given: Partial<SearchEnvironment> = { catalogue, pool: imaginaryPool(1, () => 'valid', more), runs: 9 };
+    const given: Partial<SearchEnvironment> = { catalogue, pool: imaginaryPool(1, () => 'valid', more), runs: 14 };
     const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', workload: { name: 'register', options: {} } };
     await hunt({ ...quarry, nodes: 3, seed: 1 }, await smallEnvironment(given)).finally(() => vi.unstubAllEnvs());
     const episode = (run: RunOptions | undefined, number: number) =>

@@ -90,7 +90,12 @@ function outcomeOf({ verdict, finished, evidence, failures, hunt: state, explora
     counts: [byVerdict(tally), byReason(tally)],
     runs: [titles(record.runs), titles(record.varied), titles(record.replaced)],
     failures: failures?.map(({ rule, runs }) => `${rule} in ${runs}`).sort(),
-    hunt: state && { ...state, reached: state.reached.toSorted() },
+    // When the classics were completed is real time, and no shard completes them alone.
+    hunt: state && {
+      ...state,
+      reached: state.reached.toSorted(),
+      classics: { ...state.classics, completed: undefined },
+    },
   };
 }
 

@@ -281,7 +281,8 @@ describe('partition', () => {
   it('bridge: that is the victim of a sequence only with until=next, so older sequences keep their cuts', () => {
     const cutOf = (more: object, until: string) => {
       const own = context(partition, { shape: 'bridge' }, 5, 1);
-      return partition.next({ ...own, options: { ...own.options, until }, ...more })?.faults[0];
+      const nemesis: Nemesis = partition;
+      return nemesis.next({ ...own, options: { ...own.options, until }, ...more })?.faults[0];
     };
     for (const victim of nodeIds(5)) {
       const fault = cutOf({ victim }, 'next');

@@ -51,5 +51,7 @@ it('the story of a stuck cluster tells where a repetition began, and not how it 
   }
   story.onLogLine(15_010, 'n1', 'timed out');
   const events = story.tell({ kind: 'stuck', title: '', story: [], operations: [], toUs: 20_000 }, true);
-  expect(events).toEqual([{ timeUs: 10, text: 'n1 sends refusal (index 10) to n2, the first of 15,000 times' }]);
+  expect(events).toEqual([
+    { timeUs: 10, text: 'n1 sends refusal (index 10) to n2, the first of 15,000 times', topic: 'signs' },
+  ]);
 });
