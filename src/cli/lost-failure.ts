@@ -1,9 +1,9 @@
-import pc from 'picocolors';
 import { compareCourse, type Step, stepsIn, stepsOf } from '../campaign/changed/decisive-moment.js';
 import { measure } from '../campaign/changed/measure.js';
 import { closest } from '../campaign/changed/nearby.js';
 import { playTry } from '../campaign/changed/one-try.js';
 import { count } from '../core/kernel/count.js';
+import { pc } from '../results/report/terminal-colours.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
@@ -49,7 +49,7 @@ export async function examineLostFailure(
   const tried = schedule && tries > 0 ? await tryNearby({ ...options, schedule }, lost, store, session) : undefined;
   if (tried?.found || again.verdict === 'invalid') return tried?.found;
   const next = [
-    'npx assay prove-fix',
+    'npx --no assay prove-fix',
     quote(loaded.kind === 'run' ? loaded.folder.path : loaded.file),
     ...loaded.flags,
   ];

@@ -1,12 +1,12 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import type { Campaign } from '../campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../campaign/environment.js';
 import { defaultJobs } from '../campaign/pool/default-jobs.js';
 import { count, grouped } from '../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import { renderAbridgedStory } from '../results/report/terminal.js';
+import { pc } from '../results/report/terminal-colours.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';

@@ -1,7 +1,7 @@
-import pc from 'picocolors';
 import { AssayError } from '../core/kernel/errors.js';
 import { showTime } from '../core/kernel/units.js';
 import { originalOf } from '../core/ports/traitors.js';
+import { pc } from '../results/report/terminal-colours.js';
 import { traitsOf } from '../run/catalogue/catalogue.js';
 import type { Look } from '../run/debug/look.js';
 import { type Moment, momentIn, momentWithoutRun, type OfOutcome } from '../run/debug/moment.js';

@@ -1,7 +1,8 @@
-import pc from 'picocolors';
 import { AssayError } from '../core/kernel/errors.js';
 import { notUsed } from '../core/kernel/notes.js';
 import { printable } from '../core/kernel/printable.js';
+import { pc } from '../results/report/terminal-colours.js';
+import { withoutFetching } from '../results/words/stored-command.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
 import { pointerOfError } from './docs/pointers.js';
 import { EXIT, exitCodeOfError } from './exit-codes.js';
@@ -141,7 +142,7 @@ export class Session {
 }
 
 function lineOf(text: string): string {
-  return printable(`${text}\n`, pc.isColorSupported ? 'styled' : 'plain');
+  return printable(`${withoutFetching(text)}\n`, pc.isColorSupported ? 'styled' : 'plain');
 }
 
 function stackOf(error: unknown): string {

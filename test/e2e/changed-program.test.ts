@@ -131,14 +131,16 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
 
     write('other.json', { ...schedule, shows: { rule: 'crash', checker: 'crashes' } }, slower);
     const { stdout, exitCode } = await assay('replay', 'other.json', '--times', '6');
-    expect(stdout).toMatch(/there is another violation, .*: npx assay replay .*No crash in 5 runs.*no proof of a fix/s);
+    expect(stdout).toMatch(
+      /there is another violation, .*: npx --no assay replay .*No crash in 5 runs.*no proof of a fix/s,
+    );
     expect(exitCode).toBe(plain.exitCode);
   });
 
   inTurn(it)('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {
     const { stdout } = await assay('replay', found, '--sync', 'first');
     expect(stdout).toContain('It reached the decisive moment');
-    expect(stdout).toMatch(/npx assay prove-fix \S+ --sync first/);
+    expect(stdout).toMatch(/npx --no assay prove-fix \S+ --sync first/);
     const proof = await assay('prove-fix', found, '--sync', 'first', '--runs', '1', '--jobs', '1', '--json');
     const { command, runs } = JSON.parse(proof.stdout).campaign;
     expect(command).toMatch(/ --sync first$/);

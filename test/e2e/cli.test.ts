@@ -47,7 +47,7 @@ describe('assay run', () => {
     const { exitCode, stdout, stderr } = await assay(folder, ['run', 'raft', ...SHORT]);
     expect(stderr).toContain('seed 1');
     expect(stdout).toMatch(/^VALID {2}/);
-    expect(stdout).toContain('Replay: npx assay run raft --backend sim --nodes 3 ');
+    expect(stdout).toContain('Replay: npx --no assay run raft --backend sim --nodes 3 ');
     const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
     expect(readFileSync(join(folder, report), 'utf8')).toMatch(/^<!doctype html>/i);
     expect(exitCode).toBe(0);
@@ -267,7 +267,7 @@ describe('commands over recorded runs', () => {
     const flags = ['--nemesis', 'partition:shape=bridge,kill', '--pre-vote', 'false', '--holds-threads'];
     const first = await recordedRun(folder, ...flags);
     expect(first.options.holdsThreads).toBe(true);
-    const args = first.replay.replace(/^npx assay /, '').split(' ');
+    const args = first.replay.replace(/^npx --no assay /, '').split(' ');
     const { stdout } = await quickAssay(folder, [...args, '--json']);
     const again = runRecordSchema.parse(JSON.parse(stdout));
     expect(again.options).toEqual(first.options);
@@ -474,7 +474,7 @@ describe('assay certify', () => {
       ...args,
       ...sized(['--fail-fast', '--jobs', '1'], []),
     ]);
-    expect(stdout).toMatch(/^ {2}Replay: npx assay replay \S+$/m);
+    expect(stdout).toMatch(/^ {2}Replay: npx --no assay replay \S+$/m);
     expect(exitCode).toBe(1);
   });
 });
@@ -489,7 +489,7 @@ describe('assay new', () => {
     expect(written).toEqual([`${kind === 'workload' ? 'workloads' : 'nemeses'}/my-own.mts`, 'test/my-own.test.mts']);
 
     const run = await quickAssay(folder, [
-      ...tryIt.split(' ').slice(2),
+      ...tryIt.split(' ').slice(3),
       '--time-limit',
       '20',
       ...sized(['--rate', '30'], []),
@@ -519,7 +519,7 @@ describe('assay new', () => {
       const { stdout } = await assay(folder, ['new', 'system', 'my-own', '--kind', 'protocol', '--json']);
       const { written, tryIt } = JSON.parse(stdout);
       expect(written).toEqual(['systems/my-own.mts', 'test/my-own.test.mts']);
-      const run = [...tryIt.split(' ').slice(2), '--time-limit', '20', ...sized(['--rate', '30'], []), '--seed', '1'];
+      const run = [...tryIt.split(' ').slice(3), '--time-limit', '20', ...sized(['--rate', '30'], []), '--seed', '1'];
       expect((await assay(folder, run)).stdout).toMatch(/^VALID /);
 
       installAssay(folder);

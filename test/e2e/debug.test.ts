@@ -16,7 +16,7 @@ const staleRun = sharedAssay(['run', ...STALE.split(' ')]);
 
 /** The arguments of the command that an output prints after `Debug:`. */
 function printedIn(stdout: string): string[] {
-  return /Debug: npx assay (.*)/.exec(stdout)?.[1]?.split(' ') ?? [];
+  return /Debug: npx --no assay (.*)/.exec(stdout)?.[1]?.split(' ') ?? [];
 }
 
 function latestIn(folder: string): { readonly file: string; readonly record: RunRecord } {

@@ -31,7 +31,7 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
   expect(replayed.stdout).toContain(`The events are the same as in ${runId}, to the byte.`);
   const { story, rule } = failures[0] ?? {};
   expect(story?.events.at(-1)).toContain(rule);
-  expect((await quickAssay(folder, story?.replay.split(' ').slice(2) ?? [])).exitCode).toBe(1);
+  expect((await quickAssay(folder, story?.replay.split(' ').slice(3) ?? [])).exitCode).toBe(1);
 });
 
 inTurn(it)('a hunt continues where an earlier one ended', async () => {
@@ -83,7 +83,7 @@ inTurn(it)('a hunt in which most runs are inconclusive is unknown, says why, and
     'hunt raft --runs 2 --seed 3 --nodes 3 --workload thin --jobs 1 --verbose'.split(' '),
   );
   expect(stdout).toContain('2 of them were unknown (2 with too little evidence).');
-  expect(stdout).toMatch(/with too little evidence .*, first in run \d\n.*\n {2}Replay: npx assay run raft /);
+  expect(stdout).toMatch(/with too little evidence .*, first in run \d\n.*\n {2}Replay: npx --no assay run raft /);
   expect(exitCode).toBe(2);
 });
 
@@ -105,7 +105,7 @@ nightly(it)('the shards of a hunt are merged, and --shard needs a seed', async (
   const { stdout, exitCode } = await quickAssay(folder, ['merge', '1', '2']);
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining('no violation in 3 runs of raft')]);
   expect((await quickAssay(folder, ['certify', '--resume', 'latest'])).stderr).toContain(
-    'Continue it: npx assay hunt raft --resume',
+    'Continue it: npx --no assay hunt raft --resume',
   );
 });
 

@@ -74,7 +74,7 @@ inTurn(it)('Ctrl-C keeps the smallest schedule in a file if its run is still bei
   const folder = folderWithNode('*-sim-*/run.json', 2);
   await quickAssay(folder, ['run', ...GUEST, '--nemesis', 'none', '--time-limit', '1s', '--rate', '10']);
   const { exitCode, stdout } = await interrupted(folder, ['shrink', 'latest', '--jobs', '1']);
-  const [, file = ''] = /Replay: npx assay replay (\S+smallest\S+)/.exec(stdout) ?? [];
+  const [, file = ''] = /Replay: npx --no assay replay (\S+smallest\S+)/.exec(stdout) ?? [];
   expect(exitCode).toBe(1);
   expect((await quickAssay(folder, ['replay', file, '--results', 'replays'])).exitCode).toBe(1);
 });

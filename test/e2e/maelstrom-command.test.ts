@@ -34,7 +34,7 @@ describe('assay maelstrom test', () => {
     const { exitCode, stdout, stderr } = await test(folder, 'lin-kv', `${flags} --bin ${bin} -- --json`);
     expect(stdout).toMatch(/^VALID {2}No violation was found, but the run tested little/);
     expect(stdout).toMatch(/operations 0 .* faults\s+confirmed\s+1\s+of\s+1/s);
-    expect(stdout).toMatch(/^Replay: npx assay maelstrom test --workload lin-kv .* --seed 1 -- --json$/m);
+    expect(stdout).toMatch(/^Replay: npx --no assay maelstrom test --workload lin-kv .* --seed 1 -- --json$/m);
     for (const line of [/ send .*"init_ok"/, / recv .*"node_ids":\["n0","n1"\]/, /^n1 stderr: n1 is one of/m]) {
       expect(stderr).toMatch(line);
     }

@@ -70,7 +70,7 @@ describe('assay docs', () => {
   it('is named by a failed check and by an error', async () => {
     const check = (file: string) => quickAssay(temporaryFolder(), ['check', join(PACKAGE_ROOT, file)]);
     const failed = await check('test/inputs/hard-cases/answer-of-other-steps.edn');
-    expect(failed.stdout).toMatch(/^Explain: npx assay docs transactions$/m);
-    expect((await check('LICENSE')).stderr).toMatch(/^Explain: npx assay docs bad-file$/m);
+    expect(failed.stdout).toMatch(/^Explain: npx --no assay docs transactions$/m);
+    expect((await check('LICENSE')).stderr).toMatch(/^Explain: npx --no assay docs bad-file$/m);
   });
 });

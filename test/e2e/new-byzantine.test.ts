@@ -31,7 +31,7 @@ describe('assay new system --byzantine', () => {
     writeFileSync(join(folder, 'replica.mjs'), '');
     writeFileSync(join(folder, 'compose.yaml'), services(4));
     const { stdout } = await quickAssay(folder, words(`new system mine --byzantine --json${flags}`));
-    expect(JSON.parse(stdout).tryIt).toBe(`npx assay ${tryIt}`);
+    expect(JSON.parse(stdout).tryIt).toBe(`npx --no assay ${tryIt}`);
     const system = (await loadCatalogue(folder)).systems.get('mine') as System;
     expect(toleranceOf(system, {}, system.defaultNodes)).toMatchObject({ traitors: 1, quorum: 3 });
     // A leader that rotates by design would be reported as churn.

@@ -24,7 +24,7 @@ describe('assay new node', async () => {
         const codes: unknown[] = [];
         for (const { groups } of readFileSync(join(own, 'README.md'), 'utf8').matchAll(ANNOUNCED)) {
           const commands = groups?.commands?.split('\n') ?? [];
-          const [, , ...words] = commands.pop()?.split(' ') ?? [];
+          const [, , , ...words] = commands.pop()?.split(' ') ?? [];
           for (const build of commands) await execa('sh', ['-c', build], { cwd: own });
           const shorter = sized(['--time-limit', '0.5', '--rate', '300'], []);
           const { exitCode, stdout, stderr } = await quickAssay(own, [...words, ...shorter, '--seed', '1']);

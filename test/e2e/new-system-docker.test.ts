@@ -33,7 +33,7 @@ describe.skipIf(await lacksDocker())('assay new system', () => {
     expect(types.stdout).toBe('');
 
     const args = [
-      ...tryIt.split(' ').slice(3),
+      ...tryIt.split(' ').slice(4),
       ...sized(['--nemesis', 'none', '--time-limit', '2'], ['--time-limit', '15']),
     ];
     const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));

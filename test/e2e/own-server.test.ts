@@ -42,7 +42,7 @@ export default {
 }
 
 function debugCommandsIn(stdout: string): string[][] {
-  return [...stdout.matchAll(/Debug: npx assay (.*)/g)].map(([, line = '']) =>
+  return [...stdout.matchAll(/Debug: npx --no assay (.*)/g)].map(([, line = '']) =>
     [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word),
   );
 }

@@ -28,7 +28,7 @@ async function project() {
 
 inTurn(it)('the specification of `assay new spec` is explored, walked through, and judges a trace', async () => {
   const { created, write, spec } = await project();
-  expect(created.stdout).toContain(`npx assay spec check ${FILE}`);
+  expect(created.stdout).toContain(`npx --no assay spec check ${FILE}`);
   const sound = await spec('check', FILE, '--nodes', '2', '--bound', 'terms=2', '--workers', '2', '--json');
   expect(JSON.parse(sound.stdout)).toMatchObject({
     verdict: 'valid',

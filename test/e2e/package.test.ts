@@ -52,7 +52,8 @@ describe('installing Assay', () => {
       expect(existsSync(join(folder, 'node_modules/assay/src/cli/templates/nodes', file)), file).toBe(true);
     }
     const { tryIt } = JSON.parse(await shell(folder, 'node_modules/.bin/assay new node mine --json'));
-    const command = tryIt.replace('npx ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
+    const command =
+      tryIt.replace('npx --no ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
     expect(await shell(folder, command)).toMatch(/^VALID /m);
 
     const run = 'run raft --mutant persist-ack-before-fsync --nodes 3 --nemesis none --time-limit 1 --seed 1 --json';

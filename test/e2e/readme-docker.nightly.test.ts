@@ -10,7 +10,7 @@ const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
 it.skipIf((await lacksDocker()) || (await lacksSupervisor()))(
   'the README opens with a find that its command shows',
   async () => {
-    const [, command = 'no hunt'] = /^npx assay (hunt .*?) +#/m.exec(readme) ?? [];
+    const [, command = 'no hunt'] = /^npx --no assay (hunt .*?) +#/m.exec(readme) ?? [];
     const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
     expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^lost-write \(linearizability\)/m)]);
   },

@@ -7,7 +7,7 @@ import { quickAssay } from '../support/quick-assay.js';
 const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
 const commands = readFileSync(join(PACKAGE_ROOT, 'src/manual/10-commands.md'), 'utf8');
 const shellLines = [...readme.matchAll(/```sh\n([\s\S]*?)```/g)].flatMap(([, text = '']) => text.trim().split('\n'));
-const simulated = shellLines.filter((line) => line.startsWith('npx assay run') && !line.includes('docker'));
+const simulated = shellLines.filter((line) => line.startsWith('npx --no assay run') && !line.includes('docker'));
 
 describe('the README', () => {
   it('begins with the commands that start Assay and its tests on a fresh machine', () => {
@@ -17,7 +17,7 @@ describe('the README', () => {
   it('shows the output of its example word for word, apart from the time of the run and what "…" leaves out', async () => {
     const line = simulated[0] ?? 'no example';
     const folder = temporaryFolder();
-    const { stdout, exitCode } = await quickAssay(folder, line.split(' ').slice(2));
+    const { stdout, exitCode } = await quickAssay(folder, line.split(' ').slice(3));
     expect([exitCode, (await quickAssay(folder, ['check', 'results/latest'])).exitCode]).toEqual([1, 1]);
     const [, shown] = /```\n(INVALID [\s\S]*?)```/.exec(readme) ?? [];
     const timeless = (text = '') => text.trim().replace(/\d{8}T\d{6}/g, 'TIME');

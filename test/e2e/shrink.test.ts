@@ -36,7 +36,7 @@ inTurn(it)('shrinking that cannot repeat a failure says that it gave up, and lea
   const { stdout, exitCode } = await quickAssay(folder, 'shrink latest --reads log --budget 1ms'.split(' '));
   expect(stdout).toMatch(/Shrinking gave up: .*The verdict of \S+ stands/s);
   expect(exitCode).toBe(2);
-  const [, command = ''] = /Its schedule: npx assay (.*)/.exec(stdout) ?? [];
+  const [, command = ''] = /Its schedule: npx --no assay (.*)/.exec(stdout) ?? [];
   expect((await quickAssay(folder, [...command.split(' '), '--reads', 'follower'])).exitCode).toBe(1);
 });
 
@@ -66,7 +66,7 @@ nightly(it)('an exploration prints the story of each violation, with a command t
   );
   expect(stdout).toMatch(/asks for votes.*before the vote was durable/s);
   expect(exitCode).toBe(1);
-  const [, command = ''] = /Replay: npx assay (.*)/.exec(stdout) ?? [];
+  const [, command = ''] = /Replay: npx --no assay (.*)/.exec(stdout) ?? [];
   expect((await quickAssay(folder, command.split(' '))).exitCode).toBe(1);
   const resumed = await quickAssay(folder, 'explore raft --resume latest --runs 1 --jobs 1'.split(' '));
   expect(resumed.stdout).toContain(command);

@@ -9,7 +9,7 @@ import { runInDocker } from '../support/run-in-docker.js';
 const readme = readFileSync(join(PACKAGE_ROOT, 'src/systems/finds.md'), 'utf8');
 
 /** The command of the section "A Redis with three masters", which is wrapped with backslashes. */
-const [, command = ''] = /## A Redis with three masters[\s\S]*?```sh\nnpx assay ([\s\S]*?)```/.exec(readme) ?? [];
+const [, command = ''] = /## A Redis with three masters[\s\S]*?```sh\nnpx --no assay ([\s\S]*?)```/.exec(readme) ?? [];
 
 describe.skipIf(await lacksDocker())('Redis in three regions whose links break', () => {
   it('has three masters at the same time and loses what two of them acknowledged', async () => {

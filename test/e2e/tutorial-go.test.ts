@@ -22,10 +22,10 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
       const withoutHunts = PAGE.replace(/^## 4\. .*(?=^## A library)/ms, '');
       const { folder, verdicts } = await followTutorial(withoutHunts);
       expect(verdicts).toEqual(['valid']);
-      const run = 'npx assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
-      expect(await shell(folder, 'npx assay replay latest')).toMatch(/^The events are the same .* to the byte/m);
+      const run = 'npx --no assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
+      expect(await shell(folder, 'npx --no assay replay latest')).toMatch(/^The events are the same .* to the byte/m);
       if (!IS_NIGHTLY) return;
-      expect(await shell(folder, 'npx assay certify quorum-store --budget 1s')).toMatch(/^Report: /m);
+      expect(await shell(folder, 'npx --no assay certify quorum-store --budget 1s')).toMatch(/^Report: /m);
       expect(
         await shell(folder, `GOOS=wasip1 GOARCH=wasm go build -trimpath -o server.wasm ./cmd/server; ${run}`),
       ).toMatch(/^error: server.wasm cannot listen .*\n.*assay build go/m);

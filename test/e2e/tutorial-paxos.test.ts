@@ -23,7 +23,7 @@ async function expectRefusal(folder: string): Promise<void> {
     .sort();
   const report = readFileSync(join(folder, 'results', first, 'report.html'), 'utf8');
   for (const text of ['paxos-steps / Start', 'Accept: not KeepsPromise']) expect(report).toContain(text);
-  expect(await shell(folder, `npx assay check results/${first}`)).toContain('Not steps of paxos (Start)');
+  expect(await shell(folder, `npx --no assay check results/${first}`)).toContain('Not steps of paxos (Start)');
 }
 
 describe("the manual's path from a specification", () => {
@@ -50,7 +50,7 @@ describe("the manual's path from a specification", () => {
       await expectRefusal(folder);
 
       if (!IS_NIGHTLY) return;
-      expect(await shell(folder, 'npx assay hunt paxos --runs 1000 --seed 2')).toMatch(/^valid: no violation/m);
+      expect(await shell(folder, 'npx --no assay hunt paxos --runs 1000 --seed 2')).toMatch(/^valid: no violation/m);
       writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
       const types = await execa(
         join(PACKAGE_ROOT, 'node_modules/.bin/tsc'),

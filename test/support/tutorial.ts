@@ -70,9 +70,9 @@ function applyDiff(text: string, diff: string): string {
   return text.replace(before, () => linesWithout('-').join(''));
 }
 
-/** Runs the commands as a user would. npm prefers its cache to the network. For speed, `npx assay` goes through `npx` only at night. */
+/** Runs the commands as a user would. npm prefers its cache to the network. For speed, `npx --no assay` goes through `npx` only at night. */
 export async function shell(folder: string, commands: string): Promise<string> {
-  const direct = commands.replace(/^npx assay /gm, `node ${COMPILER_FLAGS.join(' ')} node_modules/.bin/assay `);
+  const direct = commands.replace(/^npx --no assay /gm, `node ${COMPILER_FLAGS.join(' ')} node_modules/.bin/assay `);
   const running = execa('sh', ['-c', IS_NIGHTLY ? commands : direct], {
     cwd: folder,
     reject: false,

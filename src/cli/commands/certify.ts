@@ -139,10 +139,10 @@ function hasVariedRuns(backends: readonly string[]): boolean {
 }
 
 const EXAMPLES = `Examples:
-  npx assay certify raft --profile standard --budget 30m
-  npx assay certify raft --backend sim --seed 7 --shard 3/8    (join the shards with \`assay merge\`)
-  npx assay certify maelstrom --bin ./gossip.py --workload broadcast
-  npx assay certify --resume latest`;
+  npx --no assay certify raft --profile standard --budget 30m
+  npx --no assay certify raft --backend sim --seed 7 --shard 3/8    (join the shards with \`assay merge\`)
+  npx --no assay certify maelstrom --bin ./gossip.py --workload broadcast
+  npx --no assay certify --resume latest`;
 
 async function optionsOf(
   systemName: string | undefined,

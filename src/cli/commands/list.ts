@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import { groupBy } from '../../core/kernel/maps.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { formatOption, formatValue, MANY_CHOICES, type OptionDescription } from '../describe-options.js';

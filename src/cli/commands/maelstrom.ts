@@ -71,5 +71,5 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
 function replayOf({ given, args }: TestCommand, seed: number): string {
   const ofOneRun = [...given].filter(([flag]) => !['--seed', '--test-count', '--results', '--json'].includes(flag));
   const words = [...ofOneRun.flatMap(([, each]) => each), '--seed', String(seed), ...(args.length > 0 ? ['--'] : [])];
-  return `npx assay maelstrom test ${[...words, ...args].map(quote).join(' ')}`;
+  return `npx --no assay maelstrom test ${[...words, ...args].map(quote).join(' ')}`;
 }

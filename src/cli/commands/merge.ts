@@ -29,9 +29,9 @@ export function addMerge(program: Command, session: Session): void {
 Each folder holds the results of one or more shards, or folders with them. The runs are copied to the results.
 
 Example, after each of two machines ran its part:
-  npx assay certify raft --backend sim --seed 7 --shard 1/2 --results part-1
-  npx assay certify raft --backend sim --seed 7 --shard 2/2 --results part-2
-  npx assay merge part-1 part-2`,
+  npx --no assay certify raft --backend sim --seed 7 --shard 1/2 --results part-1
+  npx --no assay certify raft --backend sim --seed 7 --shard 2/2 --results part-2
+  npx --no assay merge part-1 part-2`,
     )
     .action(async (folders: readonly string[], flags: MergeFlags) => {
       const store = new ResultsStore(flags.results);

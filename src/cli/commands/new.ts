@@ -182,7 +182,7 @@ function newPlugin(
     { path: join('test', `${testName}.test${extension}`), text: test(name, surroundings) },
     ...(beside ? [beside(name)] : []),
   ]);
-  const tryIt = `npx assay ${command(name, extension)}`;
+  const tryIt = `npx --no assay ${command(name, extension)}`;
   const testIt =
     runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`;
   if (folder !== 'specs' && builtInFiles(folder).has(name)) {
@@ -208,7 +208,7 @@ function newClient(name: string, language: string, session: Session): void {
   if (build) session.print(`Build it: ${build}`);
   session.print(`In your adapter in systems/, replace \`client\` with:\n${field}`);
   session.print(`It talks to the server of \`assay new system\`. For your own, follow the TODOs in ${written[0]}.`);
-  session.print('Try it: npx assay doctor SYSTEM');
+  session.print('Try it: npx --no assay doctor SYSTEM');
   session.printJson({ written, build, field });
 }
 

@@ -47,9 +47,9 @@ The failure is a schedule file, a run, or a campaign with all its failures. Give
 a campaign by its id, the beginning of an id, or its folder.
 
 Examples:
-  npx assay prove-fix 20261221T123553     after the fix: as many runs as needed
-  npx assay prove-fix latest --bin fixed  the same, and the old program is measured
-  npx assay prove-fix latest --runs 50    before the fix: how often does the failure occur?`,
+  npx --no assay prove-fix 20261221T123553     after the fix: as many runs as needed
+  npx --no assay prove-fix latest --bin fixed  the same, and the old program is measured
+  npx --no assay prove-fix latest --runs 50    before the fix: how often does the failure occur?`,
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
       const store = new ResultsStore(flags.results);
@@ -87,7 +87,7 @@ async function newPlan(store: ResultsStore, name: string | undefined, flags: Pro
     throw new AssayError(
       'bad-argument',
       'the failed run or campaign is missing',
-      'Name it: npx assay prove-fix latest',
+      'Name it: npx --no assay prove-fix latest',
     );
   }
   requireSameShards(flags);
@@ -108,7 +108,7 @@ async function earlierPlan(
       throw new AssayError(
         error.code,
         error.message,
-        `Name the folder of ${proof.failed}: npx assay prove-fix FOLDER --resume ${folder.path}`,
+        `Name the folder of ${proof.failed}: npx --no assay prove-fix FOLDER --resume ${folder.path}`,
       );
     },
   );
@@ -137,7 +137,7 @@ function explain({ failure, rate, needed }: ProofPlan): string {
   if (failure.seen !== undefined) return assumption;
   return (
     `${assumption}\nOne failed run does not show how often the failure occurs. To measure it, use the version that still has it: ` +
-    `npx assay prove-fix ${failure.id} --runs 50. After the fix, name the campaign that this writes.`
+    `npx --no assay prove-fix ${failure.id} --runs 50. After the fix, name the campaign that this writes.`
   );
 }
 

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
 import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';

@@ -187,7 +187,7 @@ export function addShrink(program: Command, session: Session): void {
         session.print(`${divergence ?? gaveUp} The verdict of ${folder.id} stands.\nIts schedule: ${unshrunk}`);
       if (smallest && end.best && !hasLess(end.best, found)) session.print('Nothing before the violation was removed.');
       if (smallest && end.why && shrunk)
-        session.print(`Shrink further: npx assay shrink ${runWord(store.path, smallest.id)}`);
+        session.print(`Shrink further: npx --no assay shrink ${runWord(store.path, smallest.id)}`);
       const isCounted = waits && cameBack.runs > 0;
       if (isCounted) session.print(describeComeback(cameBack));
       session.printJson({

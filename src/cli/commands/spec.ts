@@ -1,6 +1,5 @@
 import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import type { AnySpecification } from '../../../spec/protocol.js';
 import { collisionProbability } from '../../../spec/search/fingerprints.js';
 import { checkSpecification } from '../../conformance/model-checker/check-specification.js';
@@ -12,6 +11,7 @@ import { violationStory } from '../../conformance/spec/violation-story.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { notUsed } from '../../core/kernel/notes.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { EXIT } from '../exit-codes.js';
 import { addTlaModelFlags, languageOf, optionsFor } from '../flags/language-flags.js';
 import { type ModelFlags, modelFlags, modelOf, namesInWords } from '../flags/specification-flags.js';

@@ -2,7 +2,6 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import { CERTIFICATE_PAGES } from '../../campaign/certificate/certificate-pages.js';
 import { isCertifiable } from '../../campaign/certificate/issue-certificate.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
@@ -14,6 +13,7 @@ import {
 import { worstVerdict } from '../../core/contracts/checker.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../results/store/results.js';
@@ -77,8 +77,8 @@ The exit code is 0 only if nothing was changed and the certificate's own verdict
 
 Example:
   openssl genpkey -algorithm ed25519 -out key.pem && openssl pkey -in key.pem -pubout -out key.pub
-  npx assay certify raft --backend sim --sign-key key.pem
-  npx assay verify latest --public-key key.pub`,
+  npx --no assay certify raft --backend sim --sign-key key.pem
+  npx --no assay verify latest --public-key key.pub`,
     )
     .action(async (name: string, { publicKey, depth, plugins = [], results }: VerifyFlags) => {
       const file = certificateFile(name, new ResultsStore(results), session);

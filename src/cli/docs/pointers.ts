@@ -26,5 +26,5 @@ export function pointerOfCheckers(checkers: readonly string[]): string | undefin
 }
 
 function pointer(topics: readonly string[]): string {
-  return `Explain: npx assay docs ${topics.join(' ')}`;
+  return `Explain: npx --no assay docs ${topics.join(' ')}`;
 }

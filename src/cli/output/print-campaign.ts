@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import pc from 'picocolors';
 import type { Campaign } from '../../campaign/campaign-files.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
@@ -13,6 +12,7 @@ import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
 import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
@@ -36,6 +36,7 @@ import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
+import { withoutFetching } from '../../results/words/stored-command.js';
 import { ownFlagName, quote, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
@@ -179,15 +180,16 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
  * command, which also works on other machines but can fill several lines.
  */
 function replayLine(run: { readonly replay: string; readonly runId?: string | undefined }, place: Place): string {
-  const { replay, runId } = run;
-  if (place.verbose || replay.startsWith('npx assay replay ')) return `  Replay: ${fromHere(replay, place.results)}`;
+  const [replay, runId] = [withoutFetching(run.replay), run.runId];
+  if (place.verbose || replay.startsWith('npx --no assay replay '))
+    return `  Replay: ${fromHere(replay, place.results)}`;
   if (runId === undefined) return "  This run was not stored. The campaign's report has the command that repeats it.";
-  return `  Replay: npx assay replay ${runWord(place.results, runId)}`;
+  return `  Replay: npx --no assay replay ${runWord(place.results, runId)}`;
 }
 
 /** A stored command names its schedule from the folder in which it was made. A resumed campaign may run in another. */
 function fromHere(replay: string, results: string): string {
-  const [, inResults] = /^npx assay replay .*?([^/\\' ]+[/\\][^/\\']+\.json)'?$/.exec(replay) ?? [];
+  const [, inResults] = /^npx --no assay replay .*?([^/\\' ]+[/\\][^/\\']+\.json)'?$/.exec(replay) ?? [];
   const file = inResults && join(results, inResults);
   return file && existsSync(file) ? replayFileCommand(file) : replay;
 }
@@ -199,7 +201,7 @@ export function reportLine(results: string, runId: string): string {
 /** The command that shrinks the smallest run with this failure. */
 export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
   const rule = failure.smallest?.isLater ? ` --rule ${quote(nameOf(failure))}` : '';
-  return `npx assay shrink ${runWord(results, runId)}${rule}`;
+  return `npx --no assay shrink ${runWord(results, runId)}${rule}`;
 }
 
 function headlineOf(record: CampaignRecord): string {
@@ -253,7 +255,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
           : `  ${story?.isWhole ? 'Turned into a schedule, but not made smaller' : 'Shrunk from'}: ${origin}`),
       story?.isUnfinished &&
         story.runId !== origin &&
-        `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx assay shrink ${runWord(results, story.runId)}`,
+        `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx --no assay shrink ${runWord(results, story.runId)}`,
       failure.unstored &&
         `  ${failure.gaveUp ? 'Its schedule' : 'Smallest so far'}: ${fromHere(failure.unstored, results)}`,
       ...signs.flatMap((sign) => [
@@ -320,14 +322,14 @@ function doubtLines(record: CampaignRecord, place: Place): Line[] {
 /** The command that continues the campaign. Undefined if nothing is left to do. */
 function resumeCommand(record: CampaignRecord, system: System | undefined): string | undefined {
   const { profile, search, exploration, proof, finished, budget, runs } = record;
-  if (proof) return hasRunsLeft(record) ? 'npx assay prove-fix --resume' : undefined;
+  if (proof) return hasRunsLeft(record) ? 'npx --no assay prove-fix --resume' : undefined;
   if (!search)
     return !finished ||
       budget?.leftOut.length ||
       (budget?.isUsedUp && decisiveVerdict(record) !== 'invalid') ||
       runs.some(isRepeatedByResume)
-      ? 'npx assay certify --resume'
+      ? 'npx --no assay certify --resume'
       : undefined;
   const isExplored = exploration?.faults !== undefined && exploration.position.systematic.faults > exploration.faults;
-  return isExplored ? undefined : `npx assay ${profile} ${record.system} --${ownFlagName('resume', system)}`;
+  return isExplored ? undefined : `npx --no assay ${profile} ${record.system} --${ownFlagName('resume', system)}`;
 }

@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
-import pc from 'picocolors';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { paintsOf } from '../../results/report/terminal.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { harmFirst, isWrongAnswer } from '../../results/verdict/findings.js';
 import { type Mark, markOf } from '../../results/verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../../results/verdict/status-alone.js';

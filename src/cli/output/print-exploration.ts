@@ -1,4 +1,3 @@
-import pc from 'picocolors';
 import type { AnySpecification } from '../../../spec/protocol.js';
 import type { ActionCoverage } from '../../../spec/search/findings.js';
 import { nodeName } from '../../../spec/specification.js';
@@ -7,6 +6,7 @@ import type { Model } from '../../conformance/model-checker/model.js';
 import type { SimulatedSpecification } from '../../conformance/model-checker/simulate-specification.js';
 import { STUCK } from '../../conformance/spec/search-model.js';
 import { count, grouped } from '../../core/kernel/count.js';
+import { pc } from '../../results/report/terminal-colours.js';
 
 /**
  * Describes a model: "raft with 3 nodes, terms up to 2, 1 value, no restarts, features reads + leases, 2 reads, defect

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import pc from 'picocolors';
+import { pc } from '../../results/report/terminal-colours.js';
 import type { Step } from '../../run/doctor/step.js';
 import { debugLine } from './run-word.js';
 

@@ -1,5 +1,5 @@
-import pc from 'picocolors';
 import { showTime } from '../../core/kernel/units.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import { isJavaScript, type Look, linuxProcessOf, type Stop } from '../../run/debug/look.js';
 import type { Session } from '../session.js';
 
@@ -26,7 +26,7 @@ export function nextSteps(session: Session): Look {
       ];
       session.print('\nTo go on, add:');
       for (const [flag = '', effect] of steps) session.print(`  ${flag.padEnd(20)}${effect}`);
-      session.print('Explain: npx assay docs debug');
+      session.print('Explain: npx --no assay docs debug');
     },
   };
 }

@@ -1,7 +1,7 @@
-import pc from 'picocolors';
 import type { Outlook } from '../../campaign/outlook.js';
 import { printable } from '../../core/kernel/printable.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
+import { pc } from '../../results/report/terminal-colours.js';
 import type { Progress } from '../../run/record/progress.js';
 
 /** Shows the progress of a run. */

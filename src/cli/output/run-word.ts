@@ -15,7 +15,7 @@ export function runWord(results: string, runId: string): string {
 /** @param failure where to stop, unless the run stops there anyway */
 export function debugLine(results: string, runId: string, failure?: Failure): string {
   const at = failure ? ` --at ${quote(`violation:${nameOf(failure)}`)}` : '';
-  return `Debug: npx assay debug ${runWord(results, runId)}${at}`;
+  return `Debug: npx --no assay debug ${runWord(results, runId)}${at}`;
 }
 
 export function isUsual(results: string): boolean {

@@ -32,7 +32,7 @@ export function guestSource({ name, folder, isByzantine }: Wanted, program: stri
   const lender = known?.ports ? undefined : known;
   return `${importsOf(lender, [], isByzantine)}
 
-/** How to start the server in the simulator, call it and observe it: \`npx assay run ${name}\`. */
+/** How to start the server in the simulator, call it and observe it: \`npx --no assay run ${name}\`. */
 export default defineSystem({
 ${headOf(name, `${basename(program)} in the simulator.`, lender)}${isByzantine ? `\n  defaultNodes: ${LEAST_NODES},` : ''}
   node: {
@@ -110,7 +110,7 @@ const COMMANDS: Record<string, NodeCommand> = ${literal(
     ...(checks
       ? [`/** They must pass before a run begins. */\nconst HEALTH_CHECKS = ${literal(checks, '', 120)};`]
       : []),
-    `/** How to start the cluster, call it and observe it: \`npx assay run ${name} --backend ${isByzantine ? 'sim' : 'docker'}\`. */
+    `/** How to start the cluster, call it and observe it: \`npx --no assay run ${name} --backend ${isByzantine ? 'sim' : 'docker'}\`. */
 export default defineSystem({
 ${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')} of ${origin}.`, known)}
   defaultNodes: ${members.length},
@@ -205,7 +205,7 @@ function lentClient({ name }: KnownServer, todos: readonly string[]): string {
 
 function ownClient(statusPath: string, isByzantine = false): string {
   if (isByzantine) return byzantineFields(true);
-  return `  // For a server that answers lines of text, use \`lineClient\`, and \`tcpConnection\` in \`status\`: see \`npx assay docs adapter\`.
+  return `  // For a server that answers lines of text, use \`lineClient\`, and \`tcpConnection\` in \`status\`: see \`npx --no assay docs adapter\`.
   // For a client library, use \`connectedClient\`, and let \`status\` connect to \`address(node)\`.
   client: (context) =>
     httpClient(context, {

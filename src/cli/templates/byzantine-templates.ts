@@ -23,7 +23,7 @@ export function byzantineFields(isOwn: boolean): string {
     byzantine: (_options, nodes) => ({ traitors: mostTraitors(nodes), quorum: nodes - mostTraitors(nodes)${isOwn ? '' : ', durable: true'} }),
   },
   // A traitor may answer anything, so only f+1 equal answers count. If your library has a client that counts them,
-  // use that instead: \`npx assay new client NAME\`.
+  // use that instead: \`npx --no assay new client NAME\`.
   client({ id, nodes, requests, timeoutMs }) {
     let serial = 0;
     return {
@@ -70,7 +70,7 @@ export function standInReplica(name: string): NewFile {
 export function standInSource(name: string): string {
   return `import { ${[...BYZANTINE_IMPORTS, 'defineSystem', 'z'].sort().join(', ')} } from 'assay/plugin';
 
-/** How to start the replicas in the simulator, call them and observe them: \`npx assay run ${name} --nemesis byzantine\`. */
+/** How to start the replicas in the simulator, call them and observe them: \`npx --no assay run ${name} --nemesis byzantine\`. */
 export default defineSystem({
   name: '${name}',
   description: 'Registers on replicas that tolerate traitors.',

@@ -47,7 +47,7 @@ export function firstNode(name: string, language: Language): { files: NewFile[];
 }
 
 function testCommand(bin: string, nodes: number, seconds = 5): string {
-  return `npx assay maelstrom test -w lin-kv --bin ${bin} --node-count ${nodes} --concurrency 2n --rate 100 --time-limit ${seconds}`;
+  return `npx --no assay maelstrom test -w lin-kv --bin ${bin} --node-count ${nodes} --concurrency 2n --rate 100 --time-limit ${seconds}`;
 }
 
 function readme(name: string, { source, build, nodeIds }: Template): string {
@@ -91,6 +91,6 @@ With [Raft](https://raft.github.io), the nodes elect the one that decides, so a 
 If your messages have the field names of [Maelstrom's tutorial](https://github.com/jepsen-io/maelstrom/tree/main/doc/06-raft),
 Assay also checks them against Raft's rules. Then search for bugs that need delayed, lost or reordered messages:
 
-${shell(`npx assay hunt maelstrom --bin ${bin} --budget 10m`)}
+${shell(`npx --no assay hunt maelstrom --bin ${bin} --budget 10m`)}
 `;
 }

@@ -11,7 +11,7 @@ export interface Surroundings {
 export function workloadSource(name: string): string {
   return `import { defineWorkload, linearizability, mix, numberOption, z } from 'assay/plugin';
 
-/** What clients do, and how the result is checked: \`npx assay run raft --workload ${name}:keys=5\`. */
+/** What clients do, and how the result is checked: \`npx --no assay run raft --workload ${name}:keys=5\`. */
 export default defineWorkload({
   name: '${name}',
   description: 'Reads and writes of a few registers; each must be linearizable.',
@@ -86,7 +86,7 @@ test('${name} finds stale reads', async () => {
 export function nemesisSource(name: string): string {
   return `import { defineNemesis, z } from 'assay/plugin';
 
-/** The faults of each round: \`npx assay run raft --nemesis ${name}:interval=5s,duration=3s\`. */
+/** The faults of each round: \`npx --no assay run raft --nemesis ${name}:interval=5s,duration=3s\`. */
 export default defineNemesis({
   name: '${name}',
   description: 'Pauses the leader and kills another node at the same time.',
@@ -178,7 +178,7 @@ createServer(async (request, response) => {
 }).listen(8080);
 \`;
 
-/** How to start the server, call it and observe it: \`npx assay run ${name} --backend docker\`. */
+/** How to start the server, call it and observe it: \`npx --no assay run ${name} --backend docker\`. */
 export default defineSystem({
   name: '${name}',
   description: 'Registers in a file of n1.',

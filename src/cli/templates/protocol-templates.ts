@@ -162,7 +162,7 @@ class Node implements Protocol<Message> {
   }
 }
 
-/** How to start the nodes, call them and observe them: \`npx assay run ${name}\`. */
+/** How to start the nodes, call them and observe them: \`npx --no assay run ${name}\`. */
 export default defineSystem({
   name: '${name}',
   description: 'Registers that a majority of the nodes stores.',

@@ -136,7 +136,7 @@ test('the invariants notice nodes that vote twice', () => {
   assert.equal(violation?.rule, 'OneLeader', report);
 });
 
-// With one event on each line of a file: npx assay spec trace FILE --spec specs/${name}${surroundings.extension}
+// With one event on each line of a file: npx --no assay spec trace FILE --spec specs/${name}${surroundings.extension}
 const election = [
   { node: 'a', name: 'Campaign', term: 7 },
   { node: 'a', name: 'Send', to: 'b', message: { type: 'Ask', term: 7 } },

@@ -18,7 +18,7 @@ export function renderListPage(folder: string, entries: readonly ListEntry[], sc
     body: html`<main class="column list">
 <p class="eyebrow"><span><b>Assay</b> results</span><span class="mono">${folder}</span></p>
 <h1>Runs and campaigns</h1>
-${entries.length === 0 ? html`<p class="lede">There are no results yet. Start a run: <code>npx assay run raft</code></p>` : list(entries)}
+${entries.length === 0 ? html`<p class="lede">There are no results yet. Start a run: <code>npx --no assay run raft</code></p>` : list(entries)}
 </main>`,
     script,
     asksServer: true,

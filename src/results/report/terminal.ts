@@ -1,4 +1,4 @@
-import pc from 'picocolors';
+import picocolors from 'picocolors';
 import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { printable } from '../../core/kernel/printable.js';
@@ -14,6 +14,7 @@ import { describeSetting } from '../words/describe-run.js';
 import { describeTraitors } from '../words/describe-traitors.js';
 import { splitHeadline } from '../words/headline.js';
 import { headFigures } from './head-figures.js';
+import { pc } from './terminal-colours.js';
 
 export interface TerminalStyle {
   /** Whether to use colours. Default: true if the output is a terminal that shows them. */
@@ -36,7 +37,7 @@ const SIGNS: Readonly<Record<Mark, string>> = {
  * figures, and each check. The caller adds the path of the report and the replay command.
  */
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
-  const colors = pc.createColors(style.color ?? pc.isColorSupported);
+  const colors = picocolors.createColors(style.color ?? pc.isColorSupported);
   const columns = style.columns ?? 100;
   const paint = paintsOf(colors);
   const word = run.finished ? run.verdict.toUpperCase() : 'UNFINISHED';
@@ -93,7 +94,9 @@ function untold(findings: readonly Finding[], lead: string): string[] {
 }
 
 /** The colour of each mark on a terminal. */
-export function paintsOf(colors: ReturnType<typeof pc.createColors>): Readonly<Record<Mark, (text: string) => string>> {
+export function paintsOf(
+  colors: ReturnType<typeof picocolors.createColors>,
+): Readonly<Record<Mark, (text: string) => string>> {
   const { green, red, yellow, dim } = colors;
   return { valid: green, invalid: red, unknown: yellow, 'not-judged': dim, warning: yellow };
 }

@@ -59,6 +59,6 @@ export function cannotResume(
   return new AssayError(
     'unsupported',
     `${id} was not made by \`assay ${by}\``,
-    `Continue it: npx assay ${other} --resume ${id}`,
+    `Continue it: npx --no assay ${other} --resume ${id}`,
   );
 }

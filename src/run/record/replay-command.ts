@@ -32,7 +32,7 @@ export function replayCommand(options: RunOptions): string {
 /** The command that repeats a run with a schedule, which does not fit on a command line. */
 export function replayFileCommand(file: string): string {
   const near = relative('', file);
-  return `npx assay replay ${quote(near.startsWith('..') ? file : near)}`;
+  return `npx --no assay replay ${quote(near.startsWith('..') ? file : near)}`;
 }
 
 export type Flag = [name: string, value?: string];
@@ -42,7 +42,7 @@ export function commandLine(
   { system, systemOptions }: Pick<RunOptions, 'system' | 'systemOptions'>,
   flags: readonly Flag[],
 ): string {
-  return `npx assay ${command} ${system} ${[...flags.map(written), ...systemFlags(systemOptions)].join(' ')}`;
+  return `npx --no assay ${command} ${system} ${[...flags.map(written), ...systemFlags(systemOptions)].join(' ')}`;
 }
 
 /** The system with its options, as a command line has them: `maelstrom --bin ./node.py`. */

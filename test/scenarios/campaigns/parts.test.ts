@@ -93,7 +93,7 @@ it('a campaign is compared with one of an earlier version, whose command spelled
   const environment = await smallEnvironment({ budgetMs: 0 });
   const { record, folder } = await certify(SMALL, environment);
   const command = (load: string, seed: number) =>
-    `npx assay certify raft --profile quick --backend sim ${load}--check-budget 60000ms --seed ${seed}`;
+    `npx --no assay certify raft --profile quick --backend sim ${load}--check-budget 60000ms --seed ${seed}`;
   const older = command('--concurrency 10 --rate 200 --recovery 15000ms --operation-timeout 5000ms ', 1);
   writeFileSync(`${folder}/campaign.json`, JSON.stringify({ ...record, command: older }));
   expect(earlierCampaign(environment.store, 'later', command('', 2))?.id).toBe(record.id);

@@ -34,7 +34,7 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
   // Running the proof before the fix measures the failure rate, so that no rate has to be assumed later.
   const measured = await proveFix(planProof(failure, { seed: 1, runs: 3 }), environment);
   expect(measured.record.runs).toHaveLength(4);
-  expect(measured.record.command).toBe(`npx assay prove-fix ${broken.id} --runs 3 --seed 1`);
+  expect(measured.record.command).toBe(`npx --no assay prove-fix ${broken.id} --runs 3 --seed 1`);
   const known = await findFailure(store, measured.record.id);
   expect(known.seen).toEqual({ failed: 3, runs: 3 });
 

@@ -162,7 +162,7 @@ describe('a certification of a server in the simulator', () => {
     const lines: string[] = [];
     const session = { print: (line = '') => void lines.push(line) } as Session;
     printCampaign({ ...first, record: { ...first.record, budget } }, session);
-    expect(lines.join('\n')).toContain('Continue: npx assay certify --resume');
+    expect(lines.join('\n')).toContain('Continue: npx --no assay certify --resume');
     const { requests, environment } = await imagining({ store: first.environment.store });
     const { record } = await resumeCampaign(first.record.id, environment);
     expect(record.verdict).toBe('valid');

@@ -271,8 +271,8 @@ it('the commands that a hunt prints find their folders anywhere, and keep a shar
   const session = { print: (line = '') => void lines.push(line) } as Session;
   printCampaign({ record, folder: resolve('part 1', 'hunt') }, session);
   expect(lines[0]).toContain('1 violation in 1 of 1 run');
-  expect(lines).toContain("  Shrink: npx assay shrink 'part 1/failed'");
-  expect(lines).toContain("Continue: npx assay hunt raft --resume 'part 1/hunt' --results 'part 1'");
+  expect(lines).toContain("  Shrink: npx --no assay shrink 'part 1/failed'");
+  expect(lines).toContain("Continue: npx --no assay hunt raft --resume 'part 1/hunt' --results 'part 1'");
 });
 
 it('a hunt in another folder of results is continued there', async () => {
@@ -281,7 +281,7 @@ it('a hunt in another folder of results is continued there', async () => {
   printCampaign({ record, folder: resolve('other', 'hunt') }, {
     print: (line = '') => void lines.push(line),
   } as Session);
-  expect(lines).toContain('Continue: npx assay hunt raft --resume other/hunt --results other');
+  expect(lines).toContain('Continue: npx --no assay hunt raft --resume other/hunt --results other');
 });
 
 it('a certification makes its varied runs first', async () => {

@@ -65,7 +65,7 @@ export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvid
   if (results.some(({ after }) => after.failed > 0 || after.others.length > 0)) return { verdict: 'invalid', summary };
   const open = results.filter(({ after }) => after.conclusion === 'undecided');
   if (open.length === 0) return { verdict: 'valid', summary };
-  const ways = open.map(({ each }) => wayOn(each, measures, `npx assay hunt ${system}`));
+  const ways = open.map(({ each }) => wayOn(each, measures, `npx --no assay hunt ${system}`));
   return { verdict: 'unknown', summary, wayOut: [...new Set(ways)].join(' ') };
 }
 

@@ -83,7 +83,7 @@ async function shrunkFirst(
     limits: { leftMs: budget.leftMs },
     onProgress: (progress) => onProgress?.(progress, { number: 1, of: 0, title: `shrinking ${nameOf(failure)}` }),
   }).finally(() => threads?.close());
-  const further = `npx assay shrink ${story?.runId ?? found.id} --budget 10m`;
+  const further = `npx --no assay shrink ${story?.runId ?? found.id} --budget 10m`;
   if (gaveUp) onPlan?.(`${gaveUp} If the tries take too long, run \`${further}\`, and prove its result.`);
   const shrunk = story && (await failureInRun(store.open(story.runId), failure));
   // The tries look for this failure, so a run that was shrunk to a related one does not serve.

@@ -196,5 +196,5 @@ function commandOf({ failure, rate, runs, measures, seed, systemFlags = [] }: Pr
     `--seed ${seed}`,
     ...systemFlags,
   ];
-  return `npx assay prove-fix ${quote(failure.id)} ${flags.join(' ')}`;
+  return `npx --no assay prove-fix ${quote(failure.id)} ${flags.join(' ')}`;
 }

@@ -6,6 +6,7 @@ import { byCause, type CountedFailure } from '../../verdict/sightings.js';
 import { describeAlsoFound, describeSign } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
+import { withoutFetching } from '../../words/stored-command.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 import { unusualPart } from '../page/unusual-section.js';
@@ -35,7 +36,7 @@ ${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure
 }
 
 function replayPart(command: string): Markup {
-  const isShort = command.startsWith('npx assay replay ');
+  const isShort = withoutFetching(command).startsWith('npx --no assay replay ');
   return isShort ? html`<code class="pick">${commandWords(command)}</code>` : foldedCommand('repeat this run', command);
 }
 

@@ -8,7 +8,7 @@ export function missingTraceSection({ run, traceMissing }: RunView): Markup | un
   if (!traceMissing) return undefined;
   const { id, counts, options, replay } = run;
   const wayOut = traitsByName(options.backend).replayable
-    ? html`<code>npx assay replay ${id}</code> repeats the run from its seed, and writes the trace and a full report.`
+    ? html`<code>npx --no assay replay ${id}</code> repeats the run from its seed, and writes the trace and a full report.`
     : html`A run in real time cannot be repeated exactly. This command starts a similar one: <code>${replay}</code>`;
   return html`<section id="missing-trace"><h2>Without the trace</h2>
 <p class="lede">The nodes recorded ${grouped(counts.traceEvents)} events, and the checkers judged them. Their file is gone: a certification deletes it after a run in the simulator, unless the run is the first with its violation. So this page takes the nodes’ roles from their answers to status requests, and has no phases of batches and no view changes, if the protocol has any. ${wayOut}</p></section>`;

@@ -2,6 +2,7 @@ import { traitsByName } from '../../../core/contracts/traits.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { titleInStory } from '../../story/storyteller.js';
 import { harmFirst } from '../../verdict/findings.js';
+import { withoutFetching } from '../../words/stored-command.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 
@@ -32,8 +33,8 @@ ${debug ? html`<p class="muted">To stop a replay at a step and look inside the n
 
 /** `assay debug` for the run's folder. Undefined unless a replay takes the same course. */
 export function debugCommand({ options, reproduced, replay }: RunRecord): string | undefined {
-  const [, folder, quote] = /^npx assay replay (.+)[/\\]schedule\.json('?)$/.exec(replay) ?? [];
+  const [, folder, quote] = /^npx --no assay replay (.+)[/\\]schedule\.json('?)$/.exec(withoutFetching(replay)) ?? [];
   return traitsByName(options.backend).replayable && reproduced !== false && folder
-    ? `npx assay debug ${folder}${quote}`
+    ? `npx --no assay debug ${folder}${quote}`
     : undefined;
 }

@@ -119,7 +119,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
       ...logs.omissions,
       ...(traffic.messages.length > 0
         ? [
-            `messages far from ${limits.aroundUs === undefined ? 'an anomaly' : 'the chosen time'}. To see the messages around a given time, such as 12.5 s: npx assay report ${run.id} --around 12.5s`,
+            `messages far from ${limits.aroundUs === undefined ? 'an anomaly' : 'the chosen time'}. To see the messages around a given time, such as 12.5 s: npx --no assay report ${run.id} --around 12.5s`,
           ]
         : []),
       ...describeDamage(HISTORY_FILE, historyDamage),

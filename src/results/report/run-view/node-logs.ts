@@ -42,7 +42,7 @@ export async function readNodeLogs(
     lines.push(...kept.map((line) => ({ ...line, text: describeLogLine(line.text) })));
     if (kept.length < total) {
       omissions.push(
-        `${grouped(total - kept.length)} of ${grouped(total)} lines of ${name}. To see the lines around a given time, such as 12.5 s: npx assay report RUN --around 12.5s`,
+        `${grouped(total - kept.length)} of ${grouped(total)} lines of ${name}. To see the lines around a given time, such as 12.5 s: npx --no assay report RUN --around 12.5s`,
       );
     }
   }

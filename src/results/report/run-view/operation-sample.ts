@@ -111,7 +111,7 @@ export class OperationSample {
       ? `all operations from ${formatTime(Math.max(0, chosen.fromUs), 10_000)} to ${formatTime(chosen.toUs, 10_000)}, `
       : '';
     return [
-      `${grouped(total - shown)} of ${grouped(total)} operations. To see all operations around a given time, such as 12.5 s: npx assay report ${this.id} --around 12.5s. The page shows ${around}all operations that prove an anomaly, ${share(near)} of those near an anomaly or near the beginning or end of a fault, ${share(unusual)} of the slow and the unsuccessful ones, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
+      `${grouped(total - shown)} of ${grouped(total)} operations. To see all operations around a given time, such as 12.5 s: npx --no assay report ${this.id} --around 12.5s. The page shows ${around}all operations that prove an anomaly, ${share(near)} of those near an anomaly or near the beginning or end of a fault, ${share(unusual)} of the slow and the unsuccessful ones, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
     ];
   }
 

@@ -121,7 +121,7 @@ describe('JUnit', () => {
     const xml = runJunit(run('invalid'));
     expect([count(xml, 'failure'), count(xml, 'error')]).toEqual([1, 0]);
     expect(xml).toContain('Process 1 wrote 41 to k9');
-    expect(xml).toContain('replay: npx assay run raft');
+    expect(xml).toContain('replay: npx --no assay run raft');
   });
 
   it('reports an unknown check as an error, not as a pass', () => {
@@ -156,7 +156,7 @@ describe('JUnit', () => {
       sampleCampaign([run('valid')], { verdict: 'unknown', reach: REACH, evidence: tooLittle }),
     );
     expect([count(unknown, 'failure'), count(unknown, 'error')]).toEqual([0, 1]);
-    expect(unknown).toContain('message="No split vote.">Try kill.&#10;replay: npx assay certify raft');
+    expect(unknown).toContain('message="No split vote.">Try kill.&#10;replay: npx --no assay certify raft');
   });
 
   it('has a suite for each run of a campaign, and an error if the campaign was stopped', () => {

@@ -138,7 +138,7 @@ describe('the end of a campaign on the terminal', () => {
 
   it('replays a failure from its stored run', () => {
     const failed: CampaignRecord = { ...VALID, verdict: 'invalid', runs: [{ ...run, verdict: 'invalid' }] };
-    expect(screenOf(failed)).toContain(`  Replay: npx assay replay ${run.runId}`);
+    expect(screenOf(failed)).toContain(`  Replay: npx --no assay replay ${run.runId}`);
     expect(screenOf(failed, true)).toContain(`  Replay: ${run.replay}`);
   });
 
@@ -146,9 +146,9 @@ describe('the end of a campaign on the terminal', () => {
     const file = join(root, 'shrunk', 'schedule.json');
     mkdirSync(dirname(file));
     writeFileSync(file, '');
-    const stored = { ...run, verdict: 'invalid', replay: 'npx assay replay r/shrunk/schedule.json' } as const;
+    const stored = { ...run, verdict: 'invalid', replay: 'npx --no assay replay r/shrunk/schedule.json' } as const;
     const screen = screenOf({ ...VALID, verdict: 'invalid', runs: [stored] }, false, join(root, 'campaign'));
-    expect(screen).toContain(`  Replay: npx assay replay ${file}`);
+    expect(screen).toContain(`  Replay: npx --no assay replay ${file}`);
   });
 });
 

@@ -30,7 +30,7 @@ describe('hostile names and values', () => {
       ...sample.record,
       options: { ...options, system: `raft${HOSTILE}`, workload: HOSTILE, systemOptions: { reads: HOSTILE } },
       facts: { ...sample.record.facts, [HOSTILE]: HOSTILE },
-      replay: `npx assay run ${HOSTILE}`,
+      replay: `npx --no assay run ${HOSTILE}`,
     };
     new RunFolder(folder).writeRecord(record);
   });

@@ -38,7 +38,7 @@ describe('a report', () => {
     const order = [
       '>Valid<',
       'No violation was found',
-      'npx assay run raft',
+      'npx --no assay run raft',
       'id="timeline"',
       'id="checks"',
       'id="faults"',
@@ -139,7 +139,7 @@ describe('a report', () => {
     const { id } = await new RunFolder(folder).readRecord();
     expect(page).not.toContain('id="phases"');
     expect(page).toMatch(/no phases of batches and no view changes/);
-    expect(page).toContain(`<code>npx assay replay ${id}</code>`);
+    expect(page).toContain(`<code>npx --no assay replay ${id}</code>`);
     expect(page).toMatch(/everything that only trace\.ndjson records/);
     expect(page).toContain('each node’s role and view');
   });

@@ -32,7 +32,7 @@ export function sampleCampaign(runs: readonly RunRecord[], overrides: Partial<Ca
       counts: run.counts,
     })),
     leftOut: [],
-    command: 'npx assay certify raft --profile quick --seed 7',
+    command: 'npx --no assay certify raft --profile quick --seed 7',
     ...overrides,
   };
 }
@@ -59,11 +59,11 @@ export function sampleHunt({ options, replay, reproduced }: RunRecord): Campaign
         afterMs: 300,
         reproduced,
         smallest: { options, runId: 'smallest', replay },
-        story: { runId: 'story', replay: 'npx assay replay story', events: ['n1 voted twice.'] },
+        story: { runId: 'story', replay: 'npx --no assay replay story', events: ['n1 voted twice.'] },
       },
     ],
     search: { systemOptions: {}, operations: 2502, faults: 56 },
     evidence: { verdict: 'valid', summary: 'The runs reached 178 situations.' },
-    command: 'npx assay hunt raft --seed 7',
+    command: 'npx --no assay hunt raft --seed 7',
   });
 }

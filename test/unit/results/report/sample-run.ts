@@ -415,7 +415,7 @@ function recordOf(
     checks: finished ? checks : [],
     counts,
     facts: { assay: '0.1.0', node: 'v20.20.2', platform: `linux x64${text}` },
-    replay: `npx assay run raft --backend sim --nodes 5 --workload register --nemesis partition,kill,pause,clock --time-limit ${options.seconds} --seed ${seed}${verdict === 'invalid' ? ' --reads follower' : ''}`,
+    replay: `npx --no assay run raft --backend sim --nodes 5 --workload register --nemesis partition,kill,pause,clock --time-limit ${options.seconds} --seed ${seed}${verdict === 'invalid' ? ' --reads follower' : ''}`,
     streamHash: '9f2c4f0de1f3a3c7b8d2c1e05a4b39b0b7de0f3c3b2f4d8b0e6d7c1a2b3c4d5e',
   };
 }

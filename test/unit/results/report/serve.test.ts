@@ -214,7 +214,7 @@ describe('assay serve', () => {
     const empty = await serveResults({ store: new ResultsStore(join(root, 'nothing')), port: 0 });
     const text = await (await fetch(empty.url)).text();
     await empty.close();
-    expect(text).toContain('npx assay run raft');
+    expect(text).toContain('npx --no assay run raft');
   });
 });
 

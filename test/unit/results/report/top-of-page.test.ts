@@ -40,7 +40,7 @@ const record: RunRecord = {
   verdict: 'invalid',
   options: { ...sample.options, backend: 'sim' },
   checks: [checker.conclude(0) as CheckResult],
-  replay: "npx assay replay 'my results/run/schedule.json'",
+  replay: "npx --no assay replay 'my results/run/schedule.json'",
   story: ['0.000 s: n2 restarts.', '0.001 s: n2 exited by itself with code 2: panic: no <entry>.'],
 };
 writeFileSync(join(folder, 'run.json'), JSON.stringify(record));
@@ -81,7 +81,7 @@ describe('each step of a story in the page', () => {
     );
 
   it('has the command that stops a replay there', () => {
-    expect(commandsOf(record)).toEqual([1, 2].map((step) => `npx assay debug 'my results/run' --at step:${step}`));
+    expect(commandsOf(record)).toEqual([1, 2].map((step) => `npx --no assay debug 'my results/run' --at step:${step}`));
   });
 
   it('has none if a replay takes another course', () => {

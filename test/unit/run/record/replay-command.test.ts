@@ -78,7 +78,7 @@ describe('certifyCommand', () => {
       checkBudgetMs: 30_000,
     };
     expect(certifyCommand(options)).toBe(
-      'npx assay certify raft --profile standard --backend sim,docker --nodes 3 --concurrency 11 --rate 250 ' +
+      'npx --no assay certify raft --profile standard --backend sim,docker --nodes 3 --concurrency 11 --rate 250 ' +
         '--recovery 12000ms --operation-timeout 2000ms --check-budget 30000ms --seed 7 --reads follower',
     );
     const { nodes, ...ofItsOwnSize } = options;

@@ -208,7 +208,7 @@ describe('a hunt', () => {
       expect(record.evidence?.summary.includes(`${60 - valid} with too little evidence`)).toBe(verdict === 'unknown');
       expect(record.tally?.[1]?.first).toMatchObject({
         title: `run ${valid + 1}`,
-        replay: expect.stringContaining('npx assay run raft'),
+        replay: expect.stringContaining('npx --no assay run raft'),
       });
     },
   );
@@ -244,7 +244,12 @@ describe('a hunt', () => {
     expect([brief.runs.unknown, brief.doubts, brief.error]).toEqual([3, undefined, undefined]);
     const { file } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => [oracle]) });
     expect(file.doubts).toEqual([
-      { checker: 'oracle', runs: 3, summary: 'Out of time.', replay: expect.stringContaining('npx assay run raft') },
+      {
+        checker: 'oracle',
+        runs: 3,
+        summary: 'Out of time.',
+        replay: expect.stringContaining('npx --no assay run raft'),
+      },
     ]);
   });
 
