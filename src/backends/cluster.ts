@@ -60,6 +60,8 @@ export interface SimulatorSettings {
   readonly isLean: boolean;
   /** See the run's option `freeLogs`. */
   readonly hasFreeLogs: boolean;
+  /** See the run's option `pinsHost`. */
+  readonly pinsHost: boolean;
   /** See the run's option `thrifty`. */
   readonly isThrifty: boolean;
   /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
@@ -142,6 +144,7 @@ const DEFAULTS: Settings = {
   isUsers: false,
   isLean: false,
   hasFreeLogs: true,
+  pinsHost: true,
   isThrifty: true,
   skipsIdleWakeups: true,
   tellsMembers: true,

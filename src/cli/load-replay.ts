@@ -1,15 +1,18 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { AssayError } from '../core/kernel/errors.js';
 import { type Examination, readExamination } from '../results/store/examination.js';
 import { type ResultsStore, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { isScheduleFile, readScheduleFile, type ScheduledRun } from '../results/store/schedule-file.js';
+import { meansArchive } from '../run/archive/is-archive.js';
+import type { OpenedArchive } from '../run/archive/open-archive.js';
 import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocated } from '../run/record/relocated.js';
-import { replayCommand } from '../run/record/replay-command.js';
-import { flagsOfStoredSystem, givenSystemOptions } from './flags/system-flags.js';
+import { quote, replayCommand } from '../run/record/replay-command.js';
+import { flagsOfStoredSystem, givenSystemOptions, hasSystemOptions } from './flags/system-flags.js';
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';
 
@@ -34,7 +37,7 @@ export type LoadedReplay = GivenOptions &
 /**
  * Loads what `assay replay` and `assay debug` play.
  *
- * @param name a run's id, its folder, `latest`, or a schedule file
+ * @param name a run's id, its folder, `latest`, a schedule file, or an archive, which changes the working folder
  * @param command has the system's options that replace the stored ones
  */
 export async function loadReplay(
@@ -43,23 +46,50 @@ export async function loadReplay(
   session: Session,
   command: Command,
 ): Promise<LoadedReplay> {
-  if (isScheduleFile(name)) {
+  const given = meansArchive(name) ? await enterArchive(name, session, command) : undefined;
+  if (!given && isScheduleFile(name)) {
     const beside = await recordBeside(name);
-    const options = relocated(await readScheduleFile(name), beside);
+    const stored = await readScheduleFile(name);
+    const folder = 'id' in beside ? new RunFolder(resolve(dirname(name))) : undefined;
+    const archive = await archiveOf(beside, session, command);
+    const options = archive?.relocated(stored) ?? relocated(stored, beside);
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
-    const folder = 'id' in beside ? new RunFolder(dirname(name)) : undefined;
     return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), file: name, folder };
   }
-  const folder = store.open(name);
+  const folder = given?.run ?? store.open(name);
   const earlier = await folder.readRecord();
+  const archive = given ?? (await archiveOf(earlier, session, command));
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
-  const loaded = withGivenOptions(relocated(optionsToRepeat(earlier), earlier), catalogue, command);
-  const repeating = earlier.options.schedule ? earlier.replay : replayCommand(optionsToRepeat(earlier));
+  const stored = optionsToRepeat(earlier);
+  const loaded = withGivenOptions(archive?.relocated(stored) ?? relocated(stored, earlier), catalogue, command);
+  const repeating = earlier.options.schedule ? earlier.replay : replayCommand(stored);
   const how = loaded.flags.length > 0 ? ` with ${loaded.flags.join(' ')}` : `: ${repeating}`;
-  session.note(`Replaying ${earlier.id}${how}`);
+  if (!given) session.note(`Replaying ${earlier.id}${how}`);
   noteArchitecture(earlier, session);
   return { kind: 'run', ...loaded, earlier, folder };
+}
+
+async function enterArchive(file: string, session: Session, command: Command): Promise<OpenedArchive> {
+  if (hasSystemOptions(command)) {
+    const wayOut = `To try another build, replay its run in your project: tar -xf ${quote(file)} run && npx --no assay replay ./run`;
+    throw new AssayError('bad-argument', 'an archive has its own programs, and takes no options of the system', wayOut);
+  }
+  const { loadArchive } = await import('./load-archive.js');
+  const archive = await loadArchive(file, command.getOptionValue('trust') === true, session);
+  session.folder = process.cwd();
+  return archive;
+}
+
+/** A run that was played from an archive needs that again, and so the user's consent. */
+async function archiveOf(
+  { archive }: Pick<RunRecord, 'archive'>,
+  session: Session,
+  command: Command,
+): Promise<OpenedArchive | undefined> {
+  if (archive !== undefined) return await enterArchive(archive, session, command);
+  if (command.getOptionValue('trust')) session.noteUnused('--trust', 'this is no archive');
+  return undefined;
 }
 
 export type Debugged = LoadedReplay | (GivenOptions & Examination & { readonly kind: 'examination' });
@@ -87,7 +117,7 @@ export function withGivenOptions<Options extends RunOptions>(options: Options, c
 }
 
 /** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */
-function recordBeside(file: string): Promise<Pick<RunRecord, 'workingFolder' | 'facts'>> {
+function recordBeside(file: string): Promise<Pick<RunRecord, 'workingFolder' | 'facts' | 'archive'>> {
   return new RunFolder(dirname(file)).readRecord().catch(() => ({ facts: {} }));
 }
 

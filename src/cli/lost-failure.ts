@@ -1,16 +1,21 @@
-import { compareCourse, type Step, stepsIn, stepsOf } from '../campaign/changed/decisive-moment.js';
+import { existsSync } from 'node:fs';
+import { compareCourse, type Step, stepsIn, stepsOf, withSteps } from '../campaign/changed/decisive-moment.js';
 import { measure } from '../campaign/changed/measure.js';
 import { closest } from '../campaign/changed/nearby.js';
 import { playTry } from '../campaign/changed/one-try.js';
+import { ScheduleRecorder } from '../campaign/shrink/schedule-recorder.js';
 import { count } from '../core/kernel/count.js';
+import { HISTORY_FILE, recordedFile } from '../core/reading/recorded-file.js';
 import { pc } from '../results/report/terminal-colours.js';
 import { deleteResult } from '../results/store/clean-results.js';
+import { readEvents } from '../results/store/event-reader.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
 import { type Failure, nameOf } from '../results/verdict/failure.js';
 import type { Course } from '../run/record/course.js';
 import { quote } from '../run/record/replay-command.js';
+import { isChanged } from './compare-replay.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import type { LoadedReplay } from './load-replay.js';
 import { printRun } from './output/print-run.js';
@@ -46,8 +51,13 @@ export async function examineLostFailure(
   else session.print([`It reached the decisive moment: ${comparison.how}, as before.`, ...comparison.losses].join(' '));
 
   const { schedule } = options;
-  const tried = schedule && tries > 0 ? await tryNearby({ ...options, schedule }, lost, store, session) : undefined;
+  const scheduled = tries > 0 ? await scheduleOf(lost) : undefined;
+  const tried = scheduled && (await tryNearby(scheduled, lost, store, session));
   if (tried?.found || again.verdict === 'invalid') return tried?.found;
+  if (again.archive !== undefined) {
+    session.print('The archive has the program that failed, so this is no fix. `--times 50` tries more timings.');
+    return undefined;
+  }
   const next = [
     'npx --no assay prove-fix',
     quote(loaded.kind === 'run' ? loaded.folder.path : loaded.file),
@@ -56,17 +66,24 @@ export async function examineLostFailure(
   const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
   const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared && !tried?.leavesDoubt;
   // The user may have edited the schedule instead.
-  const subject = isChanged(lost) ? 'That' : 'If the program has changed, that';
+  const subject = isChanged(loaded, again) ? 'That' : 'If the program has changed, that';
   const worth = speaksForFix ? `${subject} speaks for a fix. To confirm it` : 'That is no proof of a fix. For one';
   session.print(`${worth}: ${next.join(' ')}`);
-  if (schedule && !tried && isChanged(lost)) session.print('`--times 6` also tries it with slightly other timing.');
+  if (schedule && !tried && isChanged(loaded, again))
+    session.print('`--times 6` also tries it with slightly other timing.');
   return undefined;
 }
 
-/** Whether the program or its options are known to differ. A hash covers neither a script's modules nor a plugin. */
-function isChanged({ loaded, again }: LostFailure): boolean {
-  const before = loaded.kind === 'run' ? loaded.earlier.facts.programHash : loaded.options.schedule.programHash;
-  return loaded.flags.length > 0 || (before !== undefined && before !== again.facts.programHash);
+/** The run's schedule, or else the faults and operations of its history. */
+async function scheduleOf({ loaded: { options, folder }, failure }: LostFailure): Promise<ScheduledRun | undefined> {
+  const { schedule } = options;
+  if (schedule) return { ...options, schedule };
+  const history = folder && recordedFile(folder.file(HISTORY_FILE));
+  if (!history || !existsSync(history)) return undefined;
+  const recorder = new ScheduleRecorder();
+  for await (const event of readEvents(history)) recorder.observe(event);
+  const run = recorder.scheduled(options, failure);
+  return { ...run, schedule: await withSteps(run.schedule, folder, failure) };
 }
 
 async function stepsTo({ loaded: { options, folder }, failure }: LostFailure): Promise<Step[]> {

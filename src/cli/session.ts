@@ -17,8 +17,8 @@ export const SAME_SIGNAL_MS = 200;
 export class Session {
   /** One of {@link EXIT}, or that of a user's command that Assay has run. */
   exitCode: number = EXIT.valid;
-  /** The working directory. Plugins and results are found relative to it. */
-  readonly folder = process.cwd();
+  /** The working directory, which an archive replaces by its own. Plugins and results are found relative to it. */
+  folder = process.cwd();
   private readonly abort = new AbortController();
   private readonly noted = new Set<string>();
   /** Whether anything has been printed to stderr. */

@@ -163,6 +163,8 @@ export interface Kernel extends Equipment {
   readonly isThrifty: boolean;
   /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
   readonly skipsIdleWakeups: boolean;
+  /** See the run's option `pinsHost`. */
+  readonly pinsHost: boolean;
   /** The outputs that take no time. See the run's option `freeLogs`. */
   readonly freeLogs: readonly ('stdout' | 'stderr')[];
   /** As {@link Machine.writeOutput}, but it heeds `freeLogs`. */

@@ -5,6 +5,7 @@ import { NeedsContainer } from '../backends/needs-container.js';
 import type { Program } from '../core/contracts/program.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { isFolder, readPart } from '../core/reading/files.js';
+import { archived, askHost, host, onThisMachine } from './archive/host.js';
 import type { GuestProgram } from './guest.js';
 
 /** One way of running programs in the simulator, such as WebAssembly. Its code is loaded on demand. */
@@ -26,7 +27,7 @@ const WAYS: readonly Way[] = [
   {
     kind: 'WebAssembly',
     takes: ({ file }) => file.endsWith('.wasm'),
-    load: async ({ file }) => (await import('./wasm/load.js')).loadWasi(readFileSync(file), file),
+    load: async ({ file }) => (await import('./wasm/load.js')).loadWasi(readFileSync(packedFile(file)), file),
   },
   {
     kind: "JavaScript in the simulator's sandbox",
@@ -35,14 +36,14 @@ const WAYS: readonly Way[] = [
       !native &&
       existsSync(file) &&
       (/\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file))),
-    load: async ({ file }) => (await import('./javascript/load.js')).loadScript(file),
+    load: async ({ file }) => (await import('./javascript/load.js')).loadScript(packedFile(file)),
   },
   {
     kind: 'Go, compiled to WebAssembly',
     takes: ({ file, native }) => !native && holdsGo(file),
     async load({ file, checkout }) {
-      const module = await (await import('./go/compile.js')).compileGo(file, { checkout });
-      return (await import('./wasm/load.js')).loadWasi(readFileSync(module), file);
+      const module = await compiled({ file, checkout }, false);
+      return (await import('./wasm/load.js')).loadWasi(readFileSync(packedFile(module)), file);
     },
   },
 ];
@@ -54,14 +55,14 @@ const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest:
 export async function loadGuest(program: Program): Promise<GuestProgram> {
   const { file, args, lockStep } = program;
   // Reject a missing file only if its name looks like a path: a plain word may be a command in PATH.
-  if (!existsSync(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
+  if (!archived('machine') && !existsSync(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
     throw new AssayError(
       'bad-file',
       `there is no file ${resolve(file)}`,
       'Check the path, and build the program if it needs that.',
     );
   }
-  const way = WAYS.find((each) => each.takes(program));
+  const way = wayOf(program);
   const key = JSON.stringify([
     resolve(file),
     lockStep || !way ? args : [],
@@ -79,7 +80,29 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
 
 /** What the program is to the simulator. Undefined for a Linux program. */
 export function otherWayOf(program: Program): Pick<Way, 'kind' | 'isJavaScript'> | undefined {
-  return WAYS.find((way) => way.takes(program));
+  return wayOf(program);
+}
+
+function wayOf(program: Program): Way | undefined {
+  const { file, native, lockStep } = program;
+  const kind = askHost(
+    `the kind of ${file}`,
+    [native, lockStep],
+    () => WAYS.find((way) => way.takes(program))?.kind ?? null,
+  );
+  return WAYS.find((way) => way.kind === kind);
+}
+
+/** A file that the simulator itself runs. An archive has it, wherever it lies. */
+function packedFile(file: string): string {
+  const path = askHost(`the file ${file}`, [], () => resolve(file));
+  host.observer?.onProgram?.(path);
+  return archived('machine') ? onThisMachine(path) : file;
+}
+
+async function compiled({ file, checkout }: Pick<Program, 'file' | 'checkout'>, native: boolean): Promise<string> {
+  const { compileGo } = await import('./go/compile.js');
+  return await askHost(`a build of ${file}`, [checkout?.folder, native], () => compileGo(file, { checkout, native }));
 }
 
 export function isForLinux(program: Program): boolean {
@@ -88,7 +111,7 @@ export function isForLinux(program: Program): boolean {
 
 async function loadNative(program: Program): Promise<GuestProgram> {
   const { loadNative } = await import('./linux/load.js');
-  if (!holdsGo(program.file)) return await loadNative(program);
+  if (!askHost(`the language of ${program.file}`, [], () => holdsGo(program.file))) return await loadNative(program);
   const variable = variableFor(program);
   const file = (process.env[IN_CONTAINER] && process.env[variable]) || (await builtForLinux(program));
   return await loadNative({ ...program, file }).catch((error) => {
@@ -108,7 +131,7 @@ const built = new Map<string, string>();
 
 async function builtForLinux({ file, checkout }: Program): Promise<string> {
   const key = JSON.stringify([resolve(file), versionOf(file), checkout?.folder]);
-  const path = built.get(key) ?? (await (await import('./go/compile.js')).compileGo(file, { checkout, native: true }));
+  const path = built.get(key) ?? (await compiled({ file, checkout }, true));
   built.set(key, path);
   return path;
 }

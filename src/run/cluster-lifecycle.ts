@@ -90,6 +90,7 @@ function simulatorSettings({ plan, environment, cutOff, progress }: RunContext):
     isThrifty: options.thrifty === true,
     tellsMembers: options.tellsMembers === true,
     hasFreeLogs: options.freeLogs === true,
+    pinsHost: options.pinsHost === true,
     holdsThreads: options.holdsThreads === true,
     seesFunctions: isAimed || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],

@@ -108,11 +108,11 @@ function firstLineFor(name: string): string {
 }
 
 /** The absolute path of a command. */
-export function findInPath(name: string): string | undefined {
-  return (process.env.PATH ?? '')
-    .split(delimiter)
-    .map((folder) => resolve(folder, name))
-    .find(isExecutable);
+export function findInPath(
+  name: string,
+  folders: readonly string[] = (process.env.PATH ?? '').split(delimiter),
+): string | undefined {
+  return folders.map((folder) => resolve(folder, name)).find(isExecutable);
 }
 
 function isExecutable(file: string): boolean {

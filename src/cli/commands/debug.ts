@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import { twinOf } from '../../core/ports/traitors.js';
@@ -7,6 +8,7 @@ import { type Moment, type OfOutcome, parseMoment } from '../../run/debug/moment
 import type { OtherNodes } from '../../run/debug/other-nodes.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
+import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { loadDebugged } from '../load-replay.js';
 import { nextSteps } from '../output/print-stop.js';
@@ -72,16 +74,18 @@ export function addDebug(program: Command, session: Session): void {
       'run the rest of the command line on this node, or else a shell; it must come last',
       machineName,
     )
+    .addOption(trustFlag())
     .addOption(resultsFlag())
     .action(async (run: string, command: string[], flags: DebugFlags, own: Command) => {
       refuseConflicts(flags, command);
       const asked = askedMoment(flags, session);
+      const { folder } = session;
       const loaded = await loadDebugged(run, new ResultsStore(flags.results), session, own);
       requireReplayable(loaded);
       const { otherNodesOf } = await import('../../run/debug/other-nodes.js');
       const others = otherNodesOf({ ...loaded, run });
       if (others) refuseLinuxFlags(flags, asked.kind === 'function', others);
-      const looks = await looksOf(flags, command, session);
+      const looks = await looksOf(folder === session.folder ? flags : writingFrom(folder, flags), command, session);
       if (looks.length === 0 && flags.gdb === undefined && !flags.inspect)
         looks.push(await stacksOf(flags, (line) => session.print(line), others), nextSteps(session));
       const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
@@ -98,6 +102,17 @@ export function addDebug(program: Command, session: Session): void {
       // With --exec, stdout belongs to the user's command.
       await performDebug(loaded, { asked, node: flags.node, looks, isQuiet: flags.exec !== undefined }, session);
     });
+}
+
+/** An archive changes the working folder, but the outputs belong into the user's. */
+function writingFrom(folder: string, flags: DebugFlags): DebugFlags {
+  const { pcap, files, core } = flags;
+  return {
+    ...flags,
+    ...(pcap && { pcap: resolve(folder, pcap) }),
+    ...(files && { files: resolve(folder, files) }),
+    ...(core && { core: resolve(folder, core === true ? '.' : core) }),
+  };
 }
 
 /** The last `--at` counts. But a step that is added to a printed `--at violation:NAME` is of that violation's story. */

@@ -1,21 +1,18 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
 import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
-import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { pc } from '../../results/report/terminal-colours.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import type { Schedule } from '../../results/store/schedule.js';
 import { type Failure, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
 import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
-import { changeOfArchitecture } from '../../run/record/architecture.js';
-import { correctedSince } from '../../run/record/corrections.js';
 import { Course } from '../../run/record/course.js';
 import { systemWords } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
+import { compareReplay, mayDifferByMachine } from '../compare-replay.js';
 import { resultsFlag } from '../flags/results-flag.js';
+import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { type LoadedReplay, loadReplay } from '../load-replay.js';
 import { withProgress } from '../output/with-progress.js';
@@ -25,13 +22,14 @@ import type { Session } from '../session.js';
 
 const TIMES_ELSEWHERE = 5;
 
-/** The replay and the nearby tries of a schedule that no longer fails with other options of its system. */
+/** The replay and the nearby tries of a schedule that no longer fails with other options, or on another machine. */
 const TIMES_NEARBY = 6;
 
 interface ReplayFlags {
   readonly results: string;
   readonly times?: number;
   readonly backend?: string;
+  readonly pack?: string;
 }
 
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
@@ -41,7 +39,7 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or of a simulated schedule, with other timings (default: 1, or up to ${TIMES_NEARBY} if options of the system end its failure)`,
+        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or of a simulated schedule, with other timings (default: 1, or up to ${TIMES_NEARBY} if options of the system or another machine end its failure)`,
         { min: 1, max: 10_000 },
       ),
     )
@@ -49,6 +47,13 @@ export function addReplay(program: Command, session: Session): void {
       '--backend <name>',
       "play a simulated failure's faults in this backend, such as docker, and count how often it recurs",
     )
+    .addOption(
+      new Option(
+        '--pack <file>',
+        'also write an archive (.tar.gz) with which another machine replays this, without the project',
+      ).conflicts('backend'),
+    )
+    .addOption(trustFlag().conflicts('backend'))
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
@@ -56,8 +61,14 @@ export function addReplay(program: Command, session: Session): void {
       const loaded = await loadReplay(run, store, session, command);
       const failure =
         loaded.options.schedule?.shows ?? (loaded.kind === 'run' ? firstFailureOf(loaded.earlier) : undefined);
-      if (!(await replayedOften(loaded, failure, flags, store, session)))
-        await replayOnce(loaded, failure, flags, store, session);
+      const { pack } = flags;
+      if (pack !== undefined)
+        (await import('../../run/archive/pack.js')).requirePackable(loaded.options, pack, loaded.catalogue);
+      if (await replayedOften(loaded, failure, flags, store, session)) return;
+      const shown = await replayOnce(loaded, failure, flags, store, session);
+      if (pack !== undefined)
+        await (await import('../perform-pack.js')).performPack(shown, pack, loaded.catalogue, session);
+      session.printJson(shown);
     });
 }
 
@@ -94,29 +105,30 @@ async function replayedOften(
   return false;
 }
 
+/** @returns the run that decides the exit code */
 async function replayOnce(
   loaded: LoadedReplay,
   failure: Failure | undefined,
   flags: ReplayFlags,
   store: ResultsStore,
   session: Session,
-): Promise<void> {
+): Promise<RunRecord & { readonly measured?: unknown }> {
   const { options, catalogue } = loaded;
   const { replayable } = traitsOf(options.backend, catalogue);
   const repeats = loaded.kind === 'run' ? await cutToRepeat(loaded.earlier, options, catalogue, session) : undefined;
   const course = new Course();
   const listeners = failure && replayable && { onEvent: course.onEvent, onDiskLoss: course.onDiskLoss };
   const again = await showRun(options, { catalogue, store, limits: { repeats }, ...listeners }, session);
-  if (loaded.kind === 'run') compareEvents(loaded.earlier, again, loaded.flags, session);
-  else noteChanges(loaded.options.schedule, again, session);
+  await compareReplay(loaded, again, store.open(again.id), session);
 
   let shown = again;
   const isLost =
     failure && !again.error && (options.schedule ? !showsFailure(again, failure) : again.verdict !== 'invalid');
   if (isLost && replayable) {
-    // A plain replay asks about that very run, and scripts rely on its exit code.
-    const { times = loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
-    const tries = again.verdict === 'invalid' ? 0 : times - 1;
+    // A plain replay of a changed program asks about that very run, and scripts rely on its exit code.
+    const isElsewhere = await mayDifferByMachine(loaded, again);
+    const { times = isElsewhere || loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
+    const tries = again.verdict === 'invalid' || !(options.schedule || isElsewhere) ? 0 : times - 1;
     const { examineLostFailure } = await import('../lost-failure.js');
     shown = (await examineLostFailure({ loaded, failure, again, course, tries }, store, session)) ?? again;
   } else if (isLost && options.schedule) {
@@ -126,36 +138,9 @@ async function replayOnce(
   } else if (failure && options.schedule && !again.error && (flags.times ?? 1) > 1) {
     const { tellHowOften } = await import('../how-often.js');
     const measured = await tellHowOften(loaded, failure, (flags.times ?? 1) - 1, session);
-    return session.printJson({ ...shown, measured });
+    return { ...shown, measured };
   }
-  session.printJson(shown);
-}
-
-function noteChanges({ programHash, shows, revision }: Schedule, played: RunRecord, session: Session): void {
-  const change = changeOfProgram(programHash, played);
-  if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
-  const corrected = shows && corrections(revision, played);
-  if (corrected) session.print(pc.yellow(`Since this schedule was made, ${corrected}, so its events may differ.`));
-}
-
-/** @param flags those that have replaced options of the system */
-function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly string[], session: Session): void {
-  const change = changeOfProgram(earlier.facts.programHash, again);
-  if (earlier.cutOff && !again.cutOff) {
-    session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
-    const corrected = corrections(earlier.revision, again);
-    if (corrected) session.print(pc.yellow(`Since then, ${corrected}, so its events may differ.`));
-  } else if (earlier.streamHash === undefined && again.streamHash !== undefined) {
-    session.print(pc.yellow(whyNotCompared(earlier)));
-    if (change) session.print(pc.yellow(`Since then, ${change}.`));
-  } else if (earlier.streamHash === undefined || again.streamHash === undefined) {
-    const same = flags.length > 0 ? 'The seed is the same' : 'The options and the seed are the same';
-    session.print(pc.dim(`${same}, but in real time no run repeats exactly.`));
-  } else if (earlier.streamHash === again.streamHash) {
-    session.print(
-      pc.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`),
-    );
-  } else session.print(pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again, flags)}.`));
+  return shown;
 }
 
 /** @throws AssayError `bad-argument` unless a simulated failure is to be played in real time */
@@ -197,40 +182,4 @@ async function cutToRepeat(
     performTrial(options, { catalogue, signal, limits: { repeats: cutOff } }),
   );
   return verdict === 'invalid' ? cutOff : undefined;
-}
-
-/** Explains why the events are not compared, for a replayable run that has no hash of them. */
-function whyNotCompared({ id, finished, error }: RunRecord): string {
-  if (!finished || error) return `${id} did not finish, so the events are not compared.`;
-  return `The seed of ${id} gave different events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and randomness only from their context.`;
-}
-
-/** Reports that the hash of the guests' program has changed. Undefined if it has not. */
-function changeOfProgram(before: string | undefined, { facts: { programHash: now } }: RunRecord): string | undefined {
-  if (!before || !now || before === now) return undefined;
-  const short = (hashes: string) => hashes.replace(/\b([\da-f]{12})[\da-f]+/g, '$1');
-  return `the program has changed (its hash was ${short(before)} and is now ${short(now)})`;
-}
-
-/** Names the corrections after a revision that concern this run. Undefined if there is none. */
-function corrections(revision: number | undefined, run: RunRecord): string | undefined {
-  const corrected = correctedSince(revision, run);
-  return corrected.length > 0 ? `Assay has corrected ${enumerated(corrected)}` : undefined;
-}
-
-/** Why the same seed gave other events. */
-function whatChanged(earlier: RunRecord, again: RunRecord, flags: readonly string[]): string {
-  const known = [
-    // Only Linux programs depend on the processor.
-    earlier.facts.processor && changeOfArchitecture(earlier.facts),
-    changeOfProgram(earlier.facts.programHash, again) ?? (flags.length > 0 && `this run has ${flags.join(' ')}`),
-    corrections(earlier.revision, again),
-  ].filter(Boolean);
-  if (known.length > 0) return known.join(', and ');
-  const changed = ['assay', 'node', 'librariesHash', 'processor', 'pageSize'].filter(
-    (fact) => earlier.facts[fact] !== again.facts[fact],
-  );
-  if (changed.length === 0)
-    return 'the code of Assay or of a plugin has changed since, or a node or client takes time or randomness from outside its context';
-  return changed.map((fact) => `${fact} was ${earlier.facts[fact]} and is now ${again.facts[fact]}`).join(', ');
 }

@@ -13,6 +13,7 @@ import type { Session } from '../session.js';
 interface Places {
   readonly results?: string;
   readonly resume?: string;
+  readonly pack?: string;
   /** The node on which `debug` runs a command, whose exit code it passes on. */
   readonly exec?: string;
 }
@@ -44,10 +45,13 @@ export async function runInContainer(
 }
 
 /** A resumed campaign stores its runs beside itself, which may be outside `--results`. */
-function writtenBy({ results, resume }: Places): string[] {
+function writtenBy({ results, resume, pack }: Places): string[] {
   const named = resume !== undefined && existsSync(resume) ? resolve(resume) : undefined;
   const campaign = named && (statSync(named).isDirectory() ? realpathSync(named) : dirname(named));
-  return [...(results === undefined ? [] : [resolve(results)]), ...(campaign ? [dirname(campaign)] : [])];
+  return [
+    ...(results === undefined ? [] : [resolve(results)]),
+    ...[campaign, pack].flatMap((path) => (path ? dirname(resolve(path)) : [])),
+  ];
 }
 
 /** @throws AssayError that says what this machine lacks, and why no container helps */

@@ -255,3 +255,9 @@ export function givenSystemOptions(command: Command, system: System): Record<str
   }
   return given;
 }
+
+export function hasSystemOptions(command: Command): boolean {
+  return command.options.some(
+    (option) => option instanceof SystemFlag && command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+}

@@ -13,7 +13,7 @@ import { NOT_READY } from '../../results/verdict/slow-service.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
-import { debugLine } from './run-word.js';
+import { debugLine, pathWord } from './run-word.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
@@ -26,9 +26,12 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
   const pointer = pointerOfChecks(record.checks);
   if (pointer !== undefined) session.print(pointer);
   if (folder && existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
-  session.print(`Replay: ${record.replay}`);
+  const consent = record.archive ? ' --trust' : '';
+  session.print(
+    `Replay: ${record.archive && folder ? `npx --no assay replay ${pathWord(folder.path)}` : record.replay}${consent}`,
+  );
   if (folder && record.verdict === 'invalid' && traitsByName(record.options.backend).replayable)
-    for (const line of debugLines(record, dirname(folder.path))) session.print(line);
+    for (const line of debugLines(record, dirname(folder.path))) session.print(line + consent);
   if (record.facts.replayDoubt !== undefined) session.print(`A replay may differ: ${record.facts.replayDoubt}.`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);
 }

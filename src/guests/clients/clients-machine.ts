@@ -90,6 +90,7 @@ export class ClientsMachine implements Machine {
       countCalls: ignore,
       showCall: undefined,
       isThrifty: false,
+      pinsHost: false,
       skipsIdleWakeups: false,
       isWatched: false,
       freeLogs: [],

@@ -171,7 +171,7 @@ export class ClientsProcess {
         const launch = launchOf(command, machine);
         // An adapter may read any file, such as a server's configuration.
         const shared = ['/tmp', ...launch.shared, ...hiddenFolders(file)];
-        return new NativeProcess(supervisor, { ...launch, shared, folder: process.cwd() }, machine);
+        return new NativeProcess(supervisor, { ...launch, shared, folder: process.cwd(), isOfHarness: true }, machine);
       },
       onOutput: (to, bytes) => outputs[to].push(bytes),
       hasStarted: () => this.hasAnswered,

@@ -180,6 +180,7 @@ export class GuestNode extends SimNode {
       boot: this.lastBoot,
       caveats: this.caveats,
       sight: this.cluster.sight,
+      pinsHost: options.pinsHost,
       skipsIdleWakeups: options.skipsIdleWakeups,
       isThrifty: options.isThrifty,
       freeLogs: !options.hasFreeLogs ? [] : role.read ? ['stderr'] : ['stdout', 'stderr'],

@@ -48,6 +48,7 @@ export interface ProcessContext extends Equipment {
   readonly sight?: Sight | undefined;
   readonly isThrifty: boolean;
   readonly skipsIdleWakeups: boolean;
+  readonly pinsHost: boolean;
   /** Default: none. */
   readonly freeLogs?: Kernel['freeLogs'];
   readonly program: GuestProgram;
@@ -126,6 +127,7 @@ export class GuestProcess implements Machine {
       boot,
       sight: context.sight?.of(node.id, time),
       isWatched: world.onlooker !== undefined,
+      pinsHost: context.pinsHost,
       skipsIdleWakeups: context.skipsIdleWakeups,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,

@@ -66,7 +66,10 @@ export function markUsed({ digest }: CachedImage): boolean {
 }
 
 /** @param fill writes the image's files into a new folder */
-export async function cacheImage(digest: string, fill: (root: string) => Promise<ImageSettings>): Promise<CachedImage> {
+export async function cacheImage(
+  digest: string,
+  fill: (root: string) => Promise<Pick<ImageSettings, 'name' | 'digest'>>,
+): Promise<CachedImage> {
   // Fill a temporary folder and rename it, because other runs may be doing the same concurrently.
   const draft = join(imagesFolder(), `${digest}.${randomUUID()}`);
   makeFolder(draft);

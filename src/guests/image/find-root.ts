@@ -1,8 +1,10 @@
+import { join } from 'node:path';
 import { exportImage } from '../../backends/docker/containers/image-export.js';
 import { Engine, findEngine } from '../../backends/docker/engine/engine.js';
 import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { archived, askHost, host } from '../archive/host.js';
 import type { Build } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
 import { describeProcessor } from '../linux/load.js';
@@ -12,7 +14,7 @@ import { type CachedImage, cachedImage, cacheImage, markUsed, remember, remember
 import { descriptionOf, stampOf } from './description.js';
 import { describeImage } from './engine-image.js';
 import { handedOver } from './hand-over.js';
-import { machineRoot } from './machine-root.js';
+import { machineRoot, type StandIn, standInFor } from './machine-root.js';
 import type { Root } from './root.js';
 import { unpack } from './unpack.js';
 import { usersOf } from './users.js';
@@ -59,6 +61,8 @@ export async function findRoot(wanted: Wanted): Promise<Root> {
 export async function requireFindable(wanted: Wanted): Promise<void> {
   if (found.has(keyOf(wanted))) return;
   await workingSupervisor();
+  // An archive has its images, and packing must not take the engine's settings for files of the project.
+  if (archived('images') || host.observer) return;
   if (!((await findEngine()) instanceof Engine)) await findRoot(wanted);
 }
 
@@ -69,17 +73,25 @@ function keyOf({ image, program }: Wanted): string {
 async function lookFor(wanted: Wanted): Promise<Found> {
   const { system, image, program } = wanted;
   const build = await workingSupervisor();
+  const source = await askHost(`an image of ${system}`, [image, program], () => sourceOf(wanted));
+  if (!('digest' in source)) return { root: machineRoot(build, source) };
+  const images = archived('images');
+  if (images) return { root: rootOf(build, { ...source, root: join(images, source.digest) }) };
+  host.observer?.onImage?.(source.root, source.digest);
+  return { root: rootOf(build, source), image: source };
+}
+
+async function sourceOf(wanted: Wanted): Promise<CachedImage | StandIn> {
+  const { system, image, program } = wanted;
   const description = descriptionOf(system, image);
   const engine = await findEngine();
   if (engine instanceof Engine) {
     const unpacked = await fromEngine(engine, wanted);
     remember(description, unpacked);
-    return { root: rootOf(build, unpacked), image: unpacked };
+    return unpacked;
   }
-  const earlier = handedOver(image) ?? rememberedImage(description);
-  if (earlier) return { root: rootOf(build, earlier), image: earlier };
-  const root = await machineRoot(build, image, program, description);
-  if (typeof root !== 'string') return { root };
+  const root = handedOver(image) ?? rememberedImage(description) ?? (await standInFor(image, program, description));
+  if (typeof root !== 'string') return root;
   if (process.env[IN_CONTAINER]) {
     const what = `Assay runs in a container, to which it gave only the images that ${system} has with the given options`;
     throw new AssayError(

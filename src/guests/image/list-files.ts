@@ -4,6 +4,7 @@ import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { ListedFile } from '../../core/ports/programs.js';
 import { statOf } from '../../core/reading/files.js';
+import { asPacked, onThisMachine } from '../archive/host.js';
 import { pathOnMachine } from '../linux/launch.js';
 import { type Root, realPath } from './root.js';
 
@@ -15,9 +16,10 @@ export function filesIn(folder: string, disk: FileSystem, root: Root | undefined
   const { folder: image, mounted = {} } = root ?? {};
   const onDisk = new Map(disk.files());
   const real = (path: string) => realPath({ folder: image }, path);
-  const onMachine = (path: string) => pathOnMachine({ image, mounted }, path);
+  const onMachine = (path: string) =>
+    image === undefined ? onThisMachine(pathOnMachine({ mounted }, path)) : pathOnMachine({ image, mounted }, path);
   const isBelow = (path: string) => path.startsWith(join(top, '/'));
-  const top = real(folder);
+  const top = real(asPacked(folder));
   const listed = (path: string): string[] => {
     const entries = orUndefined(() => readdirSync(onMachine(path), { withFileTypes: true }));
     if (!entries) return [path];

@@ -6,6 +6,8 @@ import { localPath } from '../../backends/docker/containers/image-recipe.js';
 import { findInPath } from '../../backends/process/command.js';
 import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
 import { isFile } from '../../core/reading/files.js';
+import { onThisMachine } from '../archive/host.js';
+import { overArchive } from '../archive/launches.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 import type { Build } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
@@ -16,6 +18,16 @@ import { type Root, realPath } from './root.js';
 
 const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
+/** What this machine has in place of an image. */
+export interface StandIn extends Required<Pick<Root, 'mounted' | 'files'>> {
+  /** The first word of the server's command line, and the file that it means. */
+  readonly name: string;
+  readonly file: string;
+  /** Whether that file comes from the recipe. */
+  readonly isBrought: boolean;
+  readonly hash: string;
+}
+
 /**
  * Uses this machine's files as a substitute for an image that Assay would build. A recipe's `files` and `copy` are
  * added to them; its commands do not run.
@@ -23,12 +35,7 @@ const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
  * @param name the first word of the server's command line
  * @returns what the machine lacks, if it cannot stand in
  */
-export async function machineRoot(
-  build: Build,
-  image: ServerImage,
-  name: string,
-  description: string,
-): Promise<Root | string> {
+export async function standInFor(image: ServerImage, name: string, description: string): Promise<StandIn | string> {
   if ('name' in image || 'dockerfile' in image) return 'the simulator has no copy of it';
   const { packages = [], files = {}, copy = {} }: ImageRecipe = 'target' in image ? {} : image;
   const mounted = Object.fromEntries(
@@ -45,8 +52,12 @@ export async function machineRoot(
   if (missing !== undefined) return `this machine lacks the package ${missing}`;
   const hash = createHash('sha256').update(description);
   if (brought === undefined) hash.update(readFileSync(file));
+  return { name, file, isBrought: brought !== undefined, mounted, files, hash: hash.digest('hex') };
+}
+
+export function machineRoot(build: Build, { name, file, isBrought, mounted, files, hash }: StandIn): Root {
   return {
-    name: brought === undefined ? file : name,
+    name: isBrought ? name : file,
     folder: undefined,
     mounted,
     files,
@@ -59,16 +70,16 @@ export async function machineRoot(
     workingFolder: posix.dirname(DATA_FOLDER),
     env: { PATH: USUAL_PATH },
     program: {
-      hash: hash.digest('hex'),
+      hash,
       way: "a Linux program under the supervisor, with this machine's files in place of an image",
-      root: '/',
+      root: onThisMachine('/'),
       facts: { processor: describeProcessor(), ...hostFacts() },
       start(machine) {
         const [first = name, ...args] = machine.args;
         const program = first === name ? file : first;
         const { shared } = launchOf({ name, file, binary: file, args }, machine);
         const launch = { file: program, args: machine.args, env: machine.env, shared, mounted };
-        return new NativeProcess(build, { ...launch, folder: machine.env.PWD as string }, machine);
+        return new NativeProcess(build, overArchive({ ...launch, folder: machine.env.PWD as string }), machine);
       },
     },
   };

@@ -5,6 +5,7 @@ import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import type { Ties } from '../../core/contracts/companions.js';
 import type { NodeCommand, ServerImage } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { onThisMachine } from '../archive/host.js';
 import type { GuestProgram } from '../guest.js';
 import type { ImageSettings } from './cache.js';
 import { writableIn } from './writable.js';
@@ -81,7 +82,7 @@ export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowU
  * Resolves the root's symbolic links in a path, such as /var/run. Otherwise a folder on the simulated disk would hide
  * the link.
  */
-export function realPath({ folder = '/' }: Pick<Root, 'folder'>, path: string): string {
+export function realPath({ folder = onThisMachine('/') }: Pick<Root, 'folder'>, path: string): string {
   let real = '/';
   const left = path.split('/');
   for (let links = 0; left.length > 0; ) {

@@ -6,6 +6,7 @@ import { type ContainerNode, forNode, imageOf, type ServerImage, type System } f
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { nodeIds } from '../../core/kernel/ids.js';
+import { archived } from '../archive/host.js';
 import { findRoot, requireFindable } from './find-root.js';
 import type { Root } from './root.js';
 
@@ -65,7 +66,7 @@ export async function requireRoot(
   const nodes = nodeIds(system.defaultNodes);
   const id = nodes[0] as NodeId;
   const image = imageOf(forNode(container, id), versions);
-  if ('copy' in image) requireCopies(system.name, image);
+  if ('copy' in image && !archived('images')) requireCopies(system.name, image);
   const [program = ''] = container.command({ id, nodes, options }).command;
   try {
     await requireFindable({ system: system.name, image, program, onProgress: () => {} });

@@ -1,4 +1,14 @@
-import { closeSync, futimesSync, linkSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  fchmodSync,
+  futimesSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -12,11 +22,13 @@ const NOT_OF_THE_IMAGE = /^\/(\.dockerenv$|(dev|proc|sys)\/)/;
  * Writes the files of an image into a new folder. All belong to the user who runs Assay, and setuid bits are dropped.
  * Nothing is written through a link, so nothing lands outside the folder.
  *
+ * @param check throws to refuse the archive, before the entry is written
  * @returns the folders and files that the image lets an ordinary user write: as their owner, in their group, or as anyone
  */
 export async function unpack(
   archive: Readable,
   root: string,
+  check: (entry: Headers) => void = () => {},
 ): Promise<Pick<ImageSettings, 'openFolders' | 'openFiles'>> {
   const folders = new Set(['/']);
   const files = new Set<string>();
@@ -24,13 +36,16 @@ export async function unpack(
   const openFiles: string[] = [];
   mkdirSync(root);
 
-  const write = async ({ name, type, mode = 0o755, uid, mtime = new Date(0), linkname }: Headers, entry: Readable) => {
+  const write = async (header: Headers, entry: Readable) => {
+    check(header);
+    const { name, type, mode = 0o755, uid, mtime = new Date(0), linkname } = header;
     const path = posix.resolve('/', name);
     if (NOT_OF_THE_IMAGE.test(path) || folders.has(path) || !folders.has(posix.dirname(path))) return;
     const target = join(root, path);
     const isOpen = Boolean(uid) || (mode & 0o022) !== 0;
     if (type === 'directory') {
-      mkdirSync(target, (mode & 0o777) | 0o700);
+      mkdirSync(target);
+      chmodSync(target, (mode & 0o755) | 0o700);
       folders.add(path);
       if (isOpen) openFolders.push(path);
     } else if (type === 'symlink') symlinkSync(linkname ?? '', target);
@@ -38,9 +53,11 @@ export async function unpack(
       const earlier = posix.resolve('/', linkname ?? '');
       if (files.has(earlier)) linkSync(join(root, earlier), target);
     } else if (type === 'file') {
-      const file = openSync(target, 'wx', (mode & 0o777) | 0o600);
+      const file = openSync(target, 'wx');
       try {
         for await (const piece of entry) writeFileSync(file, piece);
+        // Undo the umask, which differs between machines.
+        fchmodSync(file, (mode & 0o755) | 0o600);
         // Keep the modification time: Python compares it with the one stored in a compiled file.
         futimesSync(file, mtime, mtime);
       } finally {

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import type { Command } from '../../backends/process/command.js';
 import { isFile } from '../../core/reading/files.js';
+import { onThisMachine } from '../archive/host.js';
 import type { Machine } from '../guest.js';
 
 /** How the supervisor starts a program. */
@@ -17,6 +18,12 @@ export interface Launch {
   readonly shared: readonly string[];
   /** More host files and folders, keyed by the path at which the program sees them. */
   readonly mounted?: Readonly<Record<string, string>>;
+  /** Symbolic links that the program sees, with their targets. */
+  readonly links?: Readonly<Record<string, string>>;
+  /** The folder that is mounted as the project. Its paths in arguments and variables are moved there. */
+  readonly project?: string;
+  /** Whether the program is Assay's own. An archive then has neither it nor its runtime. */
+  readonly isOfHarness?: boolean;
   /** The folder of an unpacked image, whose files the program sees instead of the host's. */
   readonly image?: string | undefined;
   /** Texts in place of the usual system files, such as /etc/passwd. */
@@ -31,20 +38,26 @@ const SEARCH_PATH = /^((PYTHON|CLASS|NODE_|GEM_|LD_LIBRARY_)PATH|RUBYLIB|PERL5LI
 /** The files that a shell script names by absolute path, such as the program that it starts. */
 export function filesNamedBy({ file, binary }: Command): string[] {
   if (file === binary || !isShell(binary)) return [];
-  const paths = readFileSync(file, 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
+  const paths = readFileSync(onThisMachine(file), 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
   return paths.filter((path) => !/^\/(proc|sys)\//.test(path) && isFile(path));
 }
 
-export function launchOf(command: Command, machine: Machine): Launch {
+/** The files and folders of this machine that a command line, its variables and its script name. */
+export function pathsNamedBy(command: Command, machine: Machine): string[] {
   const { file, binary, args } = command;
-  const [name = file] = machine.args;
-  const env = { PATH: pathFor(binary), LANG: 'C.UTF-8', TZ: 'UTC', USER: 'assay', ...machine.env };
   const words = [file, binary, ...args, ...filesNamedBy(command), ...Object.values(machine.env)].flatMap((word) => [
     word,
     ...word.split(/[=:,]/),
   ]);
   const files = words.filter((word) => word.startsWith('/') && isFile(word));
-  const shared = [...files, ...searchedFolders(args, machine.env), ...(machine.kernel?.neededFolders ?? [])]
+  return [...files, ...searchedFolders(args, machine.env), ...(machine.kernel?.neededFolders ?? [])];
+}
+
+export function launchOf(command: Command, machine: Machine, searchPath: string = pathFor(command.binary)): Launch {
+  const { file, args } = command;
+  const [name = file] = machine.args;
+  const env = { PATH: searchPath, LANG: 'C.UTF-8', TZ: 'UTC', USER: 'assay', ...machine.env };
+  const shared = pathsNamedBy(command, machine)
     .flatMap((path) => [path, realpathSync(path)])
     .flatMap(surroundingsOf);
   // argv[0]: a plain file name becomes the full path, from which an interpreter finds its library. Any other name is
@@ -72,7 +85,7 @@ function searchedFolders(args: readonly string[], env: Machine['env']): string[]
  * The `PATH` of a program. Only shell scripts inherit the user's, because it varies between shells and would change a
  * seed's events.
  */
-function pathFor(binary: string): string {
+export function pathFor(binary: string): string {
   const own = isShell(binary) ? (process.env.PATH ?? '').split(':') : [dirname(binary)];
   const folders = own.filter((folder) => folder.startsWith('/') && !folder.includes('node_modules'));
   return [...new Set([...folders, ...USUAL_PATH])].join(':');

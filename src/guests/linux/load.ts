@@ -6,10 +6,12 @@ import { type Command, commandOf } from '../../backends/process/command.js';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
+import { askHost, onThisMachine } from '../archive/host.js';
 import type { GuestProgram } from '../guest.js';
 import { sourcesOf } from '../lock-step/sources.js';
 import { hostFacts } from './host.js';
-import { filesNamedBy, launchOf } from './launch.js';
+import { filesNamedBy } from './launch.js';
+import { nodeLaunchOf } from './node-launch.js';
 import { NativeProcess } from './process.js';
 import { refusalIn } from './refusals.js';
 import { workingSupervisor } from './supervisor.js';
@@ -19,6 +21,32 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
   // Check the supervisor before looking for the program: if Assay must relaunch in a container, the programs there
   // differ from this machine's.
   const build = await workingSupervisor();
+  const { command, sources, hash, librariesHash } = await askHost(`the program ${program.file}`, program.args, () =>
+    examine(program),
+  );
+  return {
+    hash,
+    way: 'a Linux program under the supervisor',
+    root: onThisMachine('/'),
+    sources,
+    facts: { librariesHash, processor: describeProcessor(), ...hostFacts() },
+    limitIn: refusalIn,
+    start(machine) {
+      // Append a server's arguments here, because they are not known until its node starts.
+      const args = [...command.args, ...machine.args.slice(1 + program.args.length)];
+      return new NativeProcess(build, nodeLaunchOf({ ...command, args }, machine), machine);
+    },
+  };
+}
+
+interface Examined {
+  readonly command: Command;
+  readonly sources: readonly string[];
+  readonly hash: string;
+  readonly librariesHash: string;
+}
+
+async function examine(program: Program): Promise<Examined> {
   const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
   const script = isJavaScript ? [program.file] : [];
   const command = commandOf({
@@ -28,19 +56,7 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
   refuseForeign(command);
   const sources = sourcesOf([command.file, ...command.args, ...filesNamedBy(command)]);
   const libraries = [command.binary, ...(await librariesOf(command.binary))];
-  return {
-    hash: hashOf(sources),
-    way: 'a Linux program under the supervisor',
-    root: '/',
-    sources,
-    facts: { librariesHash: hashOf(libraries), processor: describeProcessor(), ...hostFacts() },
-    limitIn: refusalIn,
-    start(machine) {
-      // Append a server's arguments here, because they are not known until its node starts.
-      const args = [...command.args, ...machine.args.slice(1 + program.args.length)];
-      return new NativeProcess(build, launchOf({ ...command, args }, machine), machine);
-    },
-  };
+  return { command, sources, hash: hashOf(sources), librariesHash: hashOf(libraries) };
 }
 
 function refuseForeign({ name, binary }: Command): void {

@@ -2,6 +2,8 @@ import { constants } from 'node:os';
 import { invariant } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
+import { asPacked, host } from '../archive/host.js';
+import { reportUse } from '../archive/launches.js';
 import type { Guest, Halt, Kernel, Machine, Spawned } from '../guest.js';
 import { UPTIME_US } from '../hosting/guest-process.js';
 import { Breakpoints } from './breakpoints.js';
@@ -13,6 +15,7 @@ import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
 import { Mirror } from './mirror.js';
 import { optimizeLess } from './optimize-less.js';
 import { describeStack } from './places/stacks.js';
+import { PINNED_PROJECT, withFolderMoved } from './project.js';
 import { refusalOf } from './refusals.js';
 import { controlInterface } from './sockets/interfaces.js';
 import { Sockets } from './sockets/sockets.js';
@@ -124,7 +127,7 @@ export class NativeProcess implements Guest {
     const program = STREAMS_OF_PROGRAM * (this.spawned.size + 1);
     this.spawned.set(program, spawned);
     this.sendCommand(args.length > 0 ? args : [launch.args[0] ?? '', ...launch.args.slice(1)], env);
-    wire.send('spawn', { program, isInteractive, file: args[0] ?? launch.file });
+    wire.send('spawn', { program, isInteractive, file: this.asSeen(args[0] ?? launch.file) });
     return {
       write: (bytes) => wire.send('input', { program, bytes }),
       kill: () => wire.send('killSpawned', { program }),
@@ -179,14 +182,17 @@ export class NativeProcess implements Guest {
     for (const path of launch.shared) wire.send('share', { path, pathOnMachine: path });
     for (const [path, source] of Object.entries(launch.mounted ?? {}))
       wire.send('share', { path, pathOnMachine: source });
+    for (const [path, target] of Object.entries(launch.links ?? {})) wire.send('shareLink', { path, target });
     wire.send('root', { image: launch.image ?? '', workingFolder: launch.folder ?? machine.folder });
     this.sendCommand(launch.args);
-    const process = { seed: random.uint32(), firstPid: boot.lastPid + 1, program: launch.file };
+    const process = { seed: random.uint32(), firstPid: boot.lastPid + 1, program: this.asSeen(launch.file) };
     wire.send('start', {
       ...process,
       reportsCalls: showCall !== undefined,
       hasSites: this.breakpoints !== undefined,
-      hasShortcuts: !this.kernel.isWatched,
+      hasShortcuts: !this.kernel.isWatched && !host.observer,
+      pinsHost: this.kernel.pinsHost,
+      reportsUses: host.observer !== undefined,
       isThrifty,
       skipsIdleWakeups: this.kernel.skipsIdleWakeups,
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
@@ -198,8 +204,14 @@ export class NativeProcess implements Guest {
 
   private sendCommand(args: readonly string[], env?: Spawned['env']): void {
     const { wire } = this.supervisor;
-    for (const text of args) wire.send('argument', { text });
-    for (const pair of Object.entries({ ...this.launch.env, ...env })) wire.send('variable', { text: pair.join('=') });
+    for (const text of args) wire.send('argument', { text: this.asSeen(text) });
+    for (const pair of Object.entries({ ...this.launch.env, ...env }))
+      wire.send('variable', { text: this.asSeen(pair.join('=')) });
+  }
+
+  /** An argument or a variable, with the paths at which the program sees the files. */
+  private asSeen(text: string): string {
+    return this.launch.isOfHarness ? text : withFolderMoved(asPacked(text), this.launch.project, PINNED_PROJECT);
   }
 
   /** Handles reports until the one that ends the supervisor's work. */
@@ -259,6 +271,8 @@ export class NativeProcess implements Guest {
         );
       case 'untrapped':
         return void kernel.doubtReplay(`may take random numbers or the time from the processor in ${report.path}`);
+      case 'usedFile':
+        return void (host.observer && reportUse(host.observer, this.launch, report));
       case 'code':
         return this.breakpoints?.sitesOf(report);
       case 'site':

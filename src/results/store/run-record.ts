@@ -206,6 +206,11 @@ export const runOptionsSchema = z.object({
    */
   watchesElections: z.boolean().optional(),
   /**
+   * Whether Linux programs see the same on every machine: the project's path, `PATH`, the order of a folder's entries, and
+   * the inodes and owners of files. Older runs and schedules have other events. Default: true, except with a schedule.
+   */
+  pinsHost: z.boolean().optional(),
+  /**
    * Whether guests get the variables and files for their own assertions. Older runs and schedules have other events.
    * Default: true, except with a schedule.
    */
@@ -305,6 +310,8 @@ export const runRecordSchema = z.object({
   virtualTime: z.boolean().optional(),
   /** The base folder for relative paths in the options. Present only if the nodes are programs. */
   workingFolder: z.string().optional(),
+  /** The file of the archive whose programs the run has played. */
+  archive: z.string().optional(),
   /** ISO time of the start. */
   startedAt: z.string(),
   finished: z.boolean(),

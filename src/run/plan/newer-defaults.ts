@@ -9,6 +9,7 @@ export const FRESH_DEFAULTS = [
   'assertions',
   'readsFirst',
   'watchesElections',
+  'pinsHost',
 ] as const;
 
 /** All options that the repeat of an older run may have to turn off. */

@@ -3,6 +3,7 @@ import { patchedMutant } from '../../core/contracts/mutant.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
+import { host } from '../../guests/archive/host.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictOf } from '../../results/verdict/run-verdict.js';
 import { narrate } from '../judge/narrative.js';
@@ -30,6 +31,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     virtualTime: traits.virtualTime || undefined,
     revision: traits.virtualTime ? REVISION : undefined,
     workingFolder: nodeTraitsOf(system).program && process.cwd(),
+    archive: host.archiveFile,
     startedAt: startedAt.toISOString(),
     finished,
     durationUs,

@@ -35,6 +35,8 @@ static void start(const StartOrder *order) {
   has_sites = order->has_sites;
   is_thrifty = order->is_thrifty;
   skips_idle_wakeups = order->skips_idle_wakeups;
+  pins_host = order->pins_host;
+  reports_uses = order->reports_uses;
   skip_to_pid((pid_t)order->first_pid);
   launch.program = order->program;
   if (order->is_idle) prepare_to_spawn();
@@ -78,6 +80,8 @@ static void carry_out(const Order *order) {
       return restore_segment(&order->put_segment);
     case SHARE:
       return share_path(order->share.path, order->share.path_on_machine);
+    case SHARE_LINK:
+      return put_link(order->share_link.path, order->share_link.target);
     case VOLUME:
       return add_volume(&order->volume);
     case MOVE_FILE:

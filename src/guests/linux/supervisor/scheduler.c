@@ -146,6 +146,17 @@ static int next_stop(Thread *thread) {
   return resume_with_shortcuts(thread, forecast_for(thread));
 }
 
+// A call that traps only to have its file reported must leave no trace, or packing would change the run.
+static bool pass_untrapped_use(const Thread *thread) {
+  Thread copy = *thread;
+  get_registers(copy.id, &copy.registers);
+  copy.call.number = call_number(&copy.registers);
+  if (!is_left_to_kernel(copy.call.number)) return false;
+  call_arguments(&copy.registers, copy.call.args);
+  report_uses(&copy);
+  return true;
+}
+
 // Lets the thread execute until it stops at its next call. False if it cannot get there now.
 static bool run_to_call(Thread *thread) {
   allow_readings(clock_page, hides_readings);
@@ -170,6 +181,7 @@ static bool run_to_call(Thread *thread) {
     note_progress();
     switch (event_of(status)) {
       case PTRACE_EVENT_SECCOMP:
+        if (reports_uses && pass_untrapped_use(thread)) break;
         leave_spin(thread);
         begin_call(thread);
         if (has_shortcuts) consider_detour(thread);

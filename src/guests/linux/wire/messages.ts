@@ -48,6 +48,8 @@ export const ORDERS = {
   putSegment: SEGMENT,
   /** Lets the program read a path of the machine. */
   share: { path: 'text', pathOnMachine: 'text' },
+  /** A symbolic link that is no part of the disk. */
+  shareLink: { path: 'text', target: 'text' },
   /** Makes a folder of the disk a mount. */
   volume: { path: 'text', isReadOnly: 'flag' },
   /** Without an image, the program sees the machine's own files. */
@@ -63,6 +65,9 @@ export const ORDERS = {
     hasShortcuts: 'flag',
     isThrifty: 'flag',
     skipsIdleWakeups: 'flag',
+    pinsHost: 'flag',
+    /** Whether to report `usedFile`. It changes no event. */
+    reportsUses: 'flag',
     /** A bit for each of the streams 1 and 2 that is a free log. */
     freeLogs: 'number',
     /** The time that a call takes. */
@@ -180,6 +185,8 @@ export const NOTICES = {
   preempted: { stack: 'text' },
   /** A file may use the processor's random numbers or counter in a place that the supervisor cannot trap. */
   untrapped: { path: 'text' },
+  /** A call has named a file that exists. `real` has no symbolic links. `isOwn`: it is the node's, not the machine's. */
+  usedFile: { named: 'text', real: 'text', isOwn: 'flag', isRead: 'flag', isListed: 'flag' },
   /**
    * Asks for the sites in a file with code. The answer's `result` gives the file a number. Each site has four `bytes`
    * for its offset, and one of `control` for the interest in it.

@@ -28,3 +28,6 @@ typedef uint32_t Trap;
 
 // Whether a watchpoint stops a thread before the access.
 #define WATCHPOINTS_COME_EARLY true
+
+// This processor has only faccessat.
+#define CALL_ACCESS (-2)

@@ -28,6 +28,8 @@ void begin_root(void);
 // Writes a file that is not part of the simulated disk, unless that disk has one with this path.
 // False if it has.
 bool put_text(const char *path, const char *text);
+// The same for a symbolic link.
+void put_link(const char *path, const char *target);
 void share_path(const char *path, const char *path_on_machine);
 // Uses the image in this host folder instead of the host's own files.
 void use_image(const char *folder);

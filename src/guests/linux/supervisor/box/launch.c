@@ -70,6 +70,7 @@ static bool await_exec(Thread *thread) {
   while (status != NO_STOP && event_of(status) != PTRACE_EVENT_EXEC) {
     status = proceed(thread, PTRACE_CONT, event_of(status) == 0 ? WSTOPSIG(status) : 0);
   }
+  if (reports_uses && status != NO_STOP) report_launch(thread);
   return status != NO_STOP;
 }
 

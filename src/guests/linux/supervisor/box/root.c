@@ -59,6 +59,12 @@ bool put_text(const char *path, const char *text) {
   return true;
 }
 
+void put_link(const char *path, const char *target) {
+  make_folders_above(path);
+  // The adapter may have given the node a file of that name.
+  if (symlink(target, path) < 0 && errno != EEXIST) fail("linking %s", path);
+}
+
 void use_image(const char *folder) {
   snprintf(image, sizeof image, "%s", folder);
 }
@@ -132,11 +138,7 @@ static void add_devices(void) {
     on_machine(DEVICES[at], source);
     MUST(mount(source, DEVICES[at], NULL, MS_BIND, NULL));
   }
-  for (size_t at = 0; at < COUNT(LINKS); at++) {
-    make_folders_above(LINKS[at][0]);
-    // The adapter may have given the node a file of that name.
-    if (symlink(LINKS[at][1], LINKS[at][0]) < 0 && errno != EEXIST) fail("linking %s", LINKS[at][0]);
-  }
+  for (size_t at = 0; at < COUNT(LINKS); at++) put_link(LINKS[at][0], LINKS[at][1]);
 }
 
 void finish_root(void) {

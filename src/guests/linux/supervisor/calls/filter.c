@@ -49,7 +49,7 @@ void install_filter(void) {
   decide_by_flag(SYS_mprotect, 2, PROT_WRITE, SECCOMP_RET_TRACE, SECCOMP_RET_ALLOW);
   decide_by_value(SYS_madvise, 2, MADV_REMOVE);
   for (unsigned number = 0; number < CALL_NUMBERS; number++) {
-    if (!is_left_to_kernel(number)) continue;
+    if (!is_left_to_kernel(number) || (reports_uses && is_untrapped_use(number))) continue;
     branch(BPF_JEQ, number, 0, 1);
     decide(SECCOMP_RET_ALLOW);
   }

@@ -167,6 +167,7 @@ void handle_call(Thread *thread) {
   // If the kernel has already attempted this call without result, it is handled after it traps again.
   if (thread->call.is_made && thread->call.progress == 0) return;
   modernize(&thread->call);
+  if (reports_uses) report_uses(thread);
   long result = apply_rule(thread);
   return_borrowed();
   if (thread->state == GONE || result == WAIT) return;

@@ -75,6 +75,23 @@ bool stat_as(const Thread *thread, int folder, Address path, int flags, struct s
 void locate(const Thread *thread, int folder, Address path, Place *place);
 void locate_text(const Thread *thread, int folder, char *path, Place *place);
 
+// status.c
+
+// Whether the machine's files look alike on every machine: their order in a folder, their inodes and their owner.
+extern bool pins_host;
+// The inode that a folder's entry shows.
+ino_t listed_number(dev_t device, ino_t real);
+
+// uses.c
+
+extern bool reports_uses;
+// Whether the call names a file, although it may be left to the kernel.
+bool is_untrapped_use(long number);
+// Reports the file that the thread's call names.
+void report_uses(const Thread *thread);
+// Reports the file that the supervisor has started.
+void report_launch(const Thread *thread);
+
 // names.c
 
 bool lacks_room(const Place *place);

@@ -1,7 +1,6 @@
 // What a program learns of a file: without real times, and with numbers that are the same in every run.
 #include "files.h"
 
-#include <dirent.h>
 #include <linux/magic.h>
 #include <search.h>
 #include <stddef.h>
@@ -12,14 +11,18 @@
 #define LONG_AGO ((struct timespec){.tv_sec = 1704067200})
 #define BLOCKS (1 << 19)
 #define VALID_FLAGS 0x20
-// Above the simulator's numbers: for the folders in which the machine's files lie, and for what has no name.
+// Above the simulator's numbers: for the machine's files, for the folders in which they lie, and for what has no name.
+#define FIRST_OF_MACHINE 0xd0000000
 #define FIRST_OF_FRAME 0xe0000000
 #define FIRST_UNNAMED 0xf0000000
 
 // ../../machine/machine-files.ts lists the same devices.
 #define DEVICE_OF_DISK makedev(254, 1)
 #define DEVICE_OF_MEMORY makedev(0, 2)
+#define DEVICE_OF_MACHINE makedev(0, 9)
 #define FIRST_OTHER_MINOR 10
+
+bool pins_host;
 
 // The kernel numbers devices anew for each mount. The program sees them numbered in the order in which it meets them.
 static dev_t steady_device(dev_t device) {
@@ -32,21 +35,28 @@ static dev_t steady_device(dev_t device) {
   return makedev(0, FIRST_OTHER_MINOR + at);
 }
 
+typedef struct {
+  void *met;
+  ino_t last;
+} Numbering;
+
 static int compare_real_numbers(const void *one, const void *other) {
-  return memcmp(one, other, sizeof(ino_t));
+  return memcmp(one, other, 2 * sizeof(ino_t));
 }
 
-// The same for the inodes of pipes, sockets and processes, which the whole machine counts.
+// The same for inodes.
+static ino_t number_in(Numbering *numbering, dev_t device, ino_t real) {
+  ino_t numbers[] = {device, real, numbering->last + 1};
+  ino_t **known = tfind(numbers, &numbering->met, compare_real_numbers);
+  if (known) return (*known)[2];
+  tsearch(memcpy(allocate(sizeof numbers), numbers, sizeof numbers), &numbering->met, compare_real_numbers);
+  return ++numbering->last;
+}
+
+// For pipes, sockets and processes, which the whole machine counts.
 static ino_t number_of_unnamed(ino_t real) {
-  static void *met;
-  static ino_t last = FIRST_UNNAMED;
-  ino_t **known = tfind(&real, &met, compare_real_numbers);
-  if (known) return (*known)[1];
-  ino_t *pair = allocate(2 * sizeof *pair);
-  pair[0] = real;
-  pair[1] = ++last;
-  tsearch(pair, &met, compare_real_numbers);
-  return last;
+  static Numbering unnamed = {.last = FIRST_UNNAMED};
+  return number_in(&unnamed, 0, real);
 }
 
 static bool is_unnamed(const struct stat *status) {
@@ -54,17 +64,34 @@ static bool is_unnamed(const struct stat *status) {
   return S_ISSOCK(mode) || S_ISFIFO(mode) || !(mode & S_IFMT) || status->st_nlink == 0 || is_in_real_proc(status);
 }
 
+// Whether it must look the same in a copy of the machine's files.
+static bool is_pinned(const struct stat *status) {
+  return pins_host && !inode_of(status) && !is_unnamed(status) && !is_shared_memory(status->st_dev);
+}
+
 static ino_t steady_number(const struct stat *status) {
+  static Numbering pinned = {.last = FIRST_OF_MACHINE};
   const Inode *inode = inode_of(status);
   if (inode) return labs(inode->file);
+  if (is_pinned(status)) return number_in(&pinned, status->st_dev, status->st_ino);
   if (is_nodes_own(status->st_dev)) return FIRST_OF_FRAME + status->st_ino;
   return is_unnamed(status) ? number_of_unnamed(status->st_ino) : status->st_ino;
+}
+
+ino_t listed_number(dev_t device, ino_t real) {
+  return steady_number(&(struct stat){.st_dev = device, .st_ino = real, .st_mode = S_IFREG, .st_nlink = 1});
 }
 
 static void steady(struct stat *status) {
   const Inode *inode = inode_of(status);
   const Emulated *emulated = emulated_with(status);
   bool is_own = is_nodes_own(status->st_dev);
+  bool is_of_machine = !is_own && is_pinned(status) && !S_ISCHR(status->st_mode);
+  if (is_of_machine) {
+    status->st_uid = status->st_gid = GUEST_ID;
+    status->st_mtim.tv_nsec = 0;
+    status->st_nlink = 1;
+  }
   if (inode) {
     status->st_atim = timespec_of(inode->accessed);
     status->st_mtim = timespec_of(inode->modified);
@@ -80,7 +107,7 @@ static void steady(struct stat *status) {
   status->st_blksize = inode && inode->is_unbuffered ? 1 : BLOCK_BYTES;
   status->st_blocks = S_ISLNK(status->st_mode) ? 0 : (allocated + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
   status->st_ino = steady_number(status);
-  status->st_dev = steady_device(status->st_dev);
+  status->st_dev = is_of_machine ? DEVICE_OF_MACHINE : steady_device(status->st_dev);
   if (emulated && emulated->behaviour->name) status->st_mode = 0600;
 }
 
@@ -112,6 +139,8 @@ HANDLER(statx, int folder, Address path, int flags, unsigned mask, Address to) {
       .st_ino = real.stx_ino,
       .st_mode = real.stx_mode,
       .st_nlink = real.stx_nlink,
+      .st_uid = real.stx_uid,
+      .st_gid = real.stx_gid,
       .st_size = (off_t)real.stx_size,
       .st_mtim = {real.stx_mtime.tv_sec, real.stx_mtime.tv_nsec},
   };
@@ -120,8 +149,8 @@ HANDLER(statx, int folder, Address path, int flags, unsigned mask, Address to) {
       .stx_mask = STATX_BASIC_STATS,
       .stx_blksize = status.st_blksize,
       .stx_nlink = status.st_nlink,
-      .stx_uid = real.stx_uid,
-      .stx_gid = real.stx_gid,
+      .stx_uid = status.st_uid,
+      .stx_gid = status.st_gid,
       .stx_mode = status.st_mode,
       .stx_ino = status.st_ino,
       .stx_size = status.st_size,
@@ -166,22 +195,6 @@ HANDLER(statfs, Address path, Address to) {
 
 HANDLER(fstatfs, int number, Address to) {
   return describe_file_system(thread, number, 0, to);
-}
-
-// The older getdents has an entry's inode and length in the same places.
-HANDLER(getdents64, int number, Address to) {
-  Descriptor folder = borrow(thread, number);
-  if (folder.kind != STORED || !(is_nodes_own(folder.status.st_dev) || is_in_real_proc(&folder.status))) return PASS;
-  drop_stale_links();
-  long length = make_call(thread);
-  if (length <= 0) return length;
-  char *entries = buffer_for(length);
-  peek(thread, to, entries, length);
-  for (struct dirent64 *entry = (void *)entries; (char *)entry < entries + length;) {
-    entry->d_ino = steady_number(&(struct stat){.st_dev = folder.status.st_dev, .st_ino = entry->d_ino});
-    entry = (void *)((char *)entry + entry->d_reclen);
-  }
-  return give(thread, to, entries, length) ?: length;
 }
 
 // The target of a link in /proc that the kernel would give otherwise, or NULL.

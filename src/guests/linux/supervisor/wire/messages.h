@@ -8,11 +8,12 @@ typedef struct { const char *path; const char *earlier_path; } PutLinkOrder;
 typedef struct { const char *path; const char *content; int64_t is_live; } PutTextOrder;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } PutSegmentOrder;
 typedef struct { const char *path; const char *path_on_machine; } ShareOrder;
+typedef struct { const char *path; const char *target; } ShareLinkOrder;
 typedef struct { const char *path; int64_t is_read_only; } VolumeOrder;
 typedef struct { const char *image; const char *working_folder; } RootOrder;
 typedef struct { const char *text; } ArgumentOrder;
 typedef struct { const char *text; } VariableOrder;
-typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t skips_idle_wakeups; int64_t free_logs; int64_t call_us; int64_t is_idle; const char *host_name; const char *program; } StartOrder;
+typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t skips_idle_wakeups; int64_t pins_host; int64_t reports_uses; int64_t free_logs; int64_t call_us; int64_t is_idle; const char *host_name; const char *program; } StartOrder;
 typedef struct { int64_t program; Bytes bytes; } InputOrder;
 typedef struct { int64_t program; int64_t is_interactive; const char *file; } SpawnOrder;
 typedef struct { int64_t program; } KillSpawnedOrder;
@@ -48,6 +49,7 @@ typedef enum {
   PUT_TEXT,
   PUT_SEGMENT,
   SHARE,
+  SHARE_LINK,
   VOLUME,
   ROOT,
   ARGUMENT,
@@ -92,6 +94,7 @@ typedef struct {
     PutTextOrder put_text;
     PutSegmentOrder put_segment;
     ShareOrder share;
+    ShareLinkOrder share_link;
     VolumeOrder volume;
     RootOrder root;
     ArgumentOrder argument;
@@ -128,7 +131,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
@@ -140,6 +143,7 @@ typedef struct { const char *what; int64_t error; } RefusedReport;
 typedef struct { } DiskFaultMetReport;
 typedef struct { const char *stack; } PreemptedReport;
 typedef struct { const char *path; } UntrappedReport;
+typedef struct { const char *named; const char *real; int64_t is_own; int64_t is_read; int64_t is_listed; } UsedFileReport;
 typedef struct { const char *path; int64_t size; int64_t modified_seconds; } CodeReport;
 typedef struct { int64_t file; int64_t site; int64_t thread; } SiteReport;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } SegmentReport;
@@ -190,41 +194,42 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_DiskFaultMet {7, "", false}
 #define FORM_OF_Preempted {8, "t", false}
 #define FORM_OF_Untrapped {9, "t", false}
-#define FORM_OF_Code {10, "tnn", false}
-#define FORM_OF_Site {11, "nnn", false}
-#define FORM_OF_Segment {12, "nnnb", false}
-#define FORM_OF_Describe {13, "tttnnnnnn", false}
-#define FORM_OF_FileLocked {14, "n", false}
-#define FORM_OF_FileWatched {15, "n", false}
-#define FORM_OF_FileMapped {16, "n", false}
-#define FORM_OF_Interfaces {17, "nb", false}
-#define FORM_OF_Dies {18, "nnnbn", false}
-#define FORM_OF_SeenThread {19, "nnnnttnn", false}
-#define FORM_OF_Seen {20, "b", false}
-#define FORM_OF_Paused {21, "nnntnnnn", false}
-#define FORM_OF_SocketOpen {22, "nnn", false}
-#define FORM_OF_SocketBind {23, "nb", false}
-#define FORM_OF_SocketListen {24, "nn", false}
-#define FORM_OF_SocketAccept {25, "nn", false}
-#define FORM_OF_SocketName {26, "nn", false}
-#define FORM_OF_SocketSet {27, "nnnb", false}
-#define FORM_OF_SocketSettings {28, "b", false}
-#define FORM_OF_SocketGet {29, "nnn", false}
-#define FORM_OF_SocketQueued {30, "nn", false}
-#define FORM_OF_SocketReceive {31, "nn", false}
-#define FORM_OF_SocketRead {32, "nn", false}
-#define FORM_OF_Output {33, "nnb", true}
-#define FORM_OF_SpawnEnded {34, "nn", true}
-#define FORM_OF_SocketConnect {35, "nb", true}
-#define FORM_OF_SocketSend {36, "nnbbb", true}
-#define FORM_OF_SocketShutdown {37, "nn", true}
-#define FORM_OF_SocketClose {38, "n", true}
-#define FORM_OF_FileCreate {39, "ntnb", true}
-#define FORM_OF_FileLink {40, "nnt", true}
-#define FORM_OF_FileRemove {41, "nt", true}
-#define FORM_OF_FileRename {42, "ntnt", true}
-#define FORM_OF_FileAttributes {43, "nnnnnn", true}
-#define FORM_OF_FileWrite {44, "nnb", true}
-#define FORM_OF_FileResize {45, "nn", true}
-#define FORM_OF_FileStored {46, "nnb", true}
-#define FORM_OF_FileSync {47, "nnnnn", true}
+#define FORM_OF_UsedFile {10, "ttnnn", false}
+#define FORM_OF_Code {11, "tnn", false}
+#define FORM_OF_Site {12, "nnn", false}
+#define FORM_OF_Segment {13, "nnnb", false}
+#define FORM_OF_Describe {14, "tttnnnnnn", false}
+#define FORM_OF_FileLocked {15, "n", false}
+#define FORM_OF_FileWatched {16, "n", false}
+#define FORM_OF_FileMapped {17, "n", false}
+#define FORM_OF_Interfaces {18, "nb", false}
+#define FORM_OF_Dies {19, "nnnbn", false}
+#define FORM_OF_SeenThread {20, "nnnnttnn", false}
+#define FORM_OF_Seen {21, "b", false}
+#define FORM_OF_Paused {22, "nnntnnnn", false}
+#define FORM_OF_SocketOpen {23, "nnn", false}
+#define FORM_OF_SocketBind {24, "nb", false}
+#define FORM_OF_SocketListen {25, "nn", false}
+#define FORM_OF_SocketAccept {26, "nn", false}
+#define FORM_OF_SocketName {27, "nn", false}
+#define FORM_OF_SocketSet {28, "nnnb", false}
+#define FORM_OF_SocketSettings {29, "b", false}
+#define FORM_OF_SocketGet {30, "nnn", false}
+#define FORM_OF_SocketQueued {31, "nn", false}
+#define FORM_OF_SocketReceive {32, "nn", false}
+#define FORM_OF_SocketRead {33, "nn", false}
+#define FORM_OF_Output {34, "nnb", true}
+#define FORM_OF_SpawnEnded {35, "nn", true}
+#define FORM_OF_SocketConnect {36, "nb", true}
+#define FORM_OF_SocketSend {37, "nnbbb", true}
+#define FORM_OF_SocketShutdown {38, "nn", true}
+#define FORM_OF_SocketClose {39, "n", true}
+#define FORM_OF_FileCreate {40, "ntnb", true}
+#define FORM_OF_FileLink {41, "nnt", true}
+#define FORM_OF_FileRemove {42, "nt", true}
+#define FORM_OF_FileRename {43, "ntnt", true}
+#define FORM_OF_FileAttributes {44, "nnnnnn", true}
+#define FORM_OF_FileWrite {45, "nnb", true}
+#define FORM_OF_FileResize {46, "nn", true}
+#define FORM_OF_FileStored {47, "nnb", true}
+#define FORM_OF_FileSync {48, "nnnnn", true}

@@ -21,3 +21,5 @@ typedef unsigned char Trap;
 
 // Whether a watchpoint stops a thread before the access.
 #define WATCHPOINTS_COME_EARLY false
+
+#define CALL_ACCESS SYS_access

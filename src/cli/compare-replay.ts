@@ -1,0 +1,124 @@
+import { isDeepStrictEqual } from 'node:util';
+import { enumerated } from '../core/kernel/count.js';
+import { archived } from '../guests/archive/host.js';
+import { pc } from '../results/report/terminal-colours.js';
+import type { RunFolder } from '../results/store/results.js';
+import type { RunRecord } from '../results/store/run-record.js';
+import type { Schedule } from '../results/store/schedule.js';
+import { changeOfArchitecture } from '../run/record/architecture.js';
+import { correctedSince } from '../run/record/corrections.js';
+import { firstDifference } from '../run/record/first-difference.js';
+import type { LoadedReplay } from './load-replay.js';
+import type { Session } from './session.js';
+
+/** Says whether a replay had the events of the stored run, and if not, where and why they differ. */
+export async function compareReplay(
+  loaded: LoadedReplay,
+  again: RunRecord,
+  folder: RunFolder,
+  session: Session,
+): Promise<void> {
+  if (loaded.kind === 'run') compareEvents(loaded.earlier, again, loaded.flags, session);
+  else noteChanges(loaded.options.schedule, again, session);
+  const earlier = await earlierRunOf(loaded);
+  if (!earlier || !loaded.folder || !haveOtherEvents(earlier, again)) return;
+  if (loaded.kind === 'schedule' && !isChanged(loaded, again)) compareEvents(earlier, again, [], session);
+  const difference = await firstDifference(loaded.folder, folder);
+  if (difference) session.print(difference);
+}
+
+/** Whether the program or its options are known to differ. A hash covers neither a script's modules nor a plugin. */
+export function isChanged(loaded: LoadedReplay, again: RunRecord): boolean {
+  const before = loaded.kind === 'run' ? loaded.earlier.facts.programHash : loaded.options.schedule.programHash;
+  return loaded.flags.length > 0 || (before !== undefined && before !== again.facts.programHash);
+}
+
+/** Whether a replay that has lost its failure may owe that to this machine: it has the same Linux program, and other events. */
+export async function mayDifferByMachine(loaded: LoadedReplay, again: RunRecord): Promise<boolean> {
+  if (again.facts.systemCalls === undefined || isChanged(loaded, again)) return false;
+  const earlier = await earlierRunOf(loaded);
+  // Without its run, nothing tells whether the user has edited the schedule.
+  return earlier ? earlier.streamHash !== again.streamHash : loaded.folder === undefined;
+}
+
+/** The run that is repeated. For a schedule, that is the one beside it, unless the user has edited the schedule. */
+async function earlierRunOf(loaded: LoadedReplay): Promise<RunRecord | undefined> {
+  if (loaded.kind === 'run') return loaded.earlier;
+  const beside = await loaded.folder?.readRecord();
+  const isKept = ([name, value]: [string, unknown]) =>
+    isDeepStrictEqual(value, Reflect.get(beside?.options ?? {}, name));
+  return Object.entries(loaded.options).every(isKept) ? beside : undefined;
+}
+
+function haveOtherEvents(earlier: RunRecord, again: RunRecord): boolean {
+  if (earlier.streamHash === undefined || again.streamHash === undefined) return false;
+  return earlier.streamHash !== again.streamHash && !(earlier.cutOff && !again.cutOff);
+}
+
+function noteChanges({ programHash, shows, revision }: Schedule, played: RunRecord, session: Session): void {
+  const change = changeOfProgram(programHash, played);
+  if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
+  const corrected = shows && corrections(revision, played);
+  if (corrected) session.print(pc.yellow(`Since this schedule was made, ${corrected}, so its events may differ.`));
+}
+
+/** @param flags those that have replaced options of the system */
+function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly string[], session: Session): void {
+  const change = changeOfProgram(earlier.facts.programHash, again);
+  if (earlier.cutOff && !again.cutOff) {
+    session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
+    const corrected = corrections(earlier.revision, again);
+    if (corrected) session.print(pc.yellow(`Since then, ${corrected}, so its events may differ.`));
+  } else if (earlier.streamHash === undefined && again.streamHash !== undefined) {
+    session.print(pc.yellow(whyNotCompared(earlier)));
+    if (change) session.print(pc.yellow(`Since then, ${change}.`));
+  } else if (earlier.streamHash === undefined || again.streamHash === undefined) {
+    const same = flags.length > 0 ? 'The seed is the same' : 'The options and the seed are the same';
+    session.print(pc.dim(`${same}, but in real time no run repeats exactly.`));
+  } else if (earlier.streamHash === again.streamHash) {
+    session.print(
+      pc.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`),
+    );
+  } else session.print(pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again, flags)}.`));
+}
+
+/** Explains why the events are not compared, for a replayable run that has no hash of them. */
+function whyNotCompared({ id, finished, error }: RunRecord): string {
+  if (!finished || error) return `${id} did not finish, so the events are not compared.`;
+  return `The seed of ${id} gave different events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and randomness only from their context.`;
+}
+
+/** Reports that the hash of the guests' program has changed. Undefined if it has not. */
+function changeOfProgram(before: string | undefined, { facts: { programHash: now } }: RunRecord): string | undefined {
+  if (!before || !now || before === now) return undefined;
+  const short = (hashes: string) => hashes.replace(/\b([\da-f]{12})[\da-f]+/g, '$1');
+  return `the program has changed (its hash was ${short(before)} and is now ${short(now)})`;
+}
+
+/** Names the corrections after a revision that concern this run. Undefined if there is none. */
+function corrections(revision: number | undefined, run: RunRecord): string | undefined {
+  const corrected = correctedSince(revision, run);
+  return corrected.length > 0 ? `Assay has corrected ${enumerated(corrected)}` : undefined;
+}
+
+/** Why the same seed gave other events. */
+function whatChanged(earlier: RunRecord, again: RunRecord, flags: readonly string[]): string {
+  const known = [
+    // Only Linux programs depend on the processor.
+    earlier.facts.processor && changeOfArchitecture(earlier.facts),
+    changeOfProgram(earlier.facts.programHash, again) ?? (flags.length > 0 && `this run has ${flags.join(' ')}`),
+    corrections(earlier.revision, again),
+  ].filter(Boolean);
+  if (known.length > 0) return known.join(', and ');
+  const isLinux = again.facts.systemCalls !== undefined;
+  const changed = ['assay', 'node', 'librariesHash', 'processor', 'pageSize', ...(isLinux ? ['platform'] : [])]
+    .filter((fact) => earlier.facts[fact] !== again.facts[fact])
+    .map((fact) => `${fact} was ${earlier.facts[fact]} and is now ${again.facts[fact]}`);
+  if (changed.length > 0) return `${changed.join(', ')}, which may be the cause`;
+  const causes = [
+    ...(archived('machine') ? [] : ['a plugin', ...(isLinux ? ['a file that the program reads'] : [])]),
+    ...(isLinux && !again.options.pinsHost ? ["the project's path", 'PATH', "the order of a folder's entries"] : []),
+    'the build of Assay',
+  ];
+  return `its recorded facts are the same, so the cause may be ${causes.join(', or ')}. If two replays here differ too, \`assay doctor\` looks for outside randomness`;
+}

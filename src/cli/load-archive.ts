@@ -1,0 +1,26 @@
+import { AssayError } from '../core/kernel/errors.js';
+import { isFile } from '../core/reading/files.js';
+import { readManifest, showSize } from '../run/archive/manifest.js';
+import { type OpenedArchive, openArchive } from '../run/archive/open-archive.js';
+import type { Session } from './session.js';
+
+/**
+ * Opens an archive, if the user has agreed to run its code.
+ *
+ * @throws AssayError `bad-argument` without that consent; and as `openArchive` does
+ */
+export async function loadArchive(file: string, isTrusted: boolean, session: Session): Promise<OpenedArchive> {
+  if (!isFile(file))
+    throw new AssayError('not-found', `there is no archive ${file}`, '`assay replay RUN --pack FILE` writes one.');
+  const manifest = await readManifest(file);
+  const what = `a run of ${manifest.system}, packed by Assay ${manifest.assay}, ${showSize(manifest.bytes)} unpacked`;
+  if (!isTrusted) {
+    throw new AssayError(
+      'bad-argument',
+      `${file} (${what}) holds code, which would run with all your rights`,
+      'If you trust whoever made it, add --trust. `tar -tvf` lists its files.',
+    );
+  }
+  session.note(`Opening ${file}: ${what}`);
+  return await openArchive(file, manifest);
+}

@@ -1,0 +1,50 @@
+import { statSync } from 'node:fs';
+import { posix } from 'node:path';
+import { count } from '../core/kernel/count.js';
+import { getOrAdd } from '../core/kernel/maps.js';
+import { PARTS } from '../guests/archive/host.js';
+import { isWithin } from '../guests/linux/project.js';
+import { pc } from '../results/report/terminal-colours.js';
+import type { RunRecord } from '../results/store/run-record.js';
+import { showSize } from '../run/archive/manifest.js';
+import { packRun } from '../run/archive/pack.js';
+import type { PackedFile } from '../run/archive/write-archive.js';
+import type { Catalogue } from '../run/catalogue/catalogue.js';
+import { optionsToRepeat } from '../run/record/relocated.js';
+import { quote } from '../run/record/replay-command.js';
+import { withProgress } from './output/with-progress.js';
+import type { Session } from './session.js';
+
+/** Folders of installed software, whose files are counted. Any other file might be private, and is named. */
+const INSTALLED =
+  /^(.*\/(node_modules\/(@[^/]+\/)?[^/]+|lib\/python[\d.]+)|\/usr\/(lib\w*|share)\/[^/]+|\/usr\/s?bin|\/lib\w*)\//;
+
+/** Packs a run that was just played, and lists what went in. */
+export async function performPack(
+  played: RunRecord,
+  file: string,
+  catalogue: Catalogue,
+  session: Session,
+): Promise<void> {
+  const { record, project, files } = await withProgress(session, (signal, view) => {
+    view.show(`packing ${file}`);
+    return packRun(optionsToRepeat(played), file, { catalogue, signal, repeats: played.cutOff });
+  });
+  const groups = new Map<string, PackedFile[]>();
+  for (const each of files) getOrAdd(groups, groupOf(each, project), () => []).push(each);
+  session.print(`\nPacked ${count(files.length, 'file')} into ${file} (${showSize(statSync(file).size)}):`);
+  for (const [name, group] of [...groups].sort(([one], [other]) => (one < other ? -1 : 1))) {
+    const size = showSize(group.reduce((sum, { bytes }) => sum + bytes, 0));
+    session.print(`${size.padStart(11)}  ${name}${group.length > 1 ? ` (${count(group.length, 'file')})` : ''}`);
+  }
+  if (record.streamHash !== played.streamHash)
+    session.print(pc.yellow(`The run in the archive had other events than this replay, and is ${record.verdict}.`));
+  session.print(`On another machine: npx --no assay replay ${quote(posix.basename(file))} --trust`);
+}
+
+function groupOf({ part, path }: PackedFile, project: string): string {
+  if (part === PARTS.run) return "the run's options and history";
+  if (part !== PARTS.machine) return `the image ${posix.basename(part).slice(0, 12)}`;
+  const shown = INSTALLED.exec(path)?.[0] ?? path;
+  return isWithin(project, shown) ? `./${posix.relative(project, shown)}` : shown;
+}

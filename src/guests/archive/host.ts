@@ -1,0 +1,89 @@
+// What guests take from the machine that runs them. Packing records it, and an opened archive stands in for it.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageFolder } from '../../backends/package-files.js';
+import { AssayError } from '../../core/kernel/errors.js';
+
+/** The parts of an archive. `machine` has the files of the machine that packed it, at their paths there. */
+export const PARTS = { manifest: 'assay-archive.json', run: 'run', machine: 'machine', images: 'images' } as const;
+
+/** Names the folder of the opened archive. It is a variable, so that threads inherit it. */
+export const OPENED_ARCHIVE = 'ASSAY_OPENED_ARCHIVE';
+
+/** `linked`: only the symbolic links on the way to it. `seen`: its name, size, mode and time. `listed`: its entries are seen. */
+export type Use = 'linked' | 'seen' | 'read' | 'listed';
+
+/** Learns what this thread takes from the machine. */
+export interface HostObserver {
+  /** @param root the folder that a program has as its root; empty for this machine's */
+  onUse(root: string, path: string, use: Use): void;
+  /** The adapter or the simulator has used a file. */
+  onHarnessUse?(path: string, use: Use): void;
+  /** The simulator runs this file itself. */
+  onProgram?(path: string): void;
+  onImage?(root: string, digest: string): void;
+  onAnswer?(key: string, answer: unknown): void;
+}
+
+export const host: {
+  observer?: HostObserver;
+  /** The file of the opened archive. */
+  archiveFile?: string;
+} = {};
+
+const asking = new AsyncLocalStorage<true>();
+let answers: Readonly<Record<string, unknown>> | undefined;
+
+/** A part of the opened archive. Undefined if none is open. */
+export function archived(part: keyof typeof PARTS): string | undefined {
+  const folder = process.env[OPENED_ARCHIVE];
+  return folder ? join(folder, PARTS[part]) : undefined;
+}
+
+/** The text with each path into the opened archive replaced by the path on the machine that packed it. */
+export function asPacked(text: string): string {
+  const machine = archived('machine');
+  return machine ? text.replaceAll(machine, '') : text;
+}
+
+/** Where an absolute path of the machine that guests see lies on this one. */
+export function onThisMachine(path: string): string {
+  return (archived('machine') ?? '') + asPacked(path);
+}
+
+/** Whether the running code looks for an answer. An archive has the answer, and so needs none of the files that it reads. */
+export function isAsking(): boolean {
+  return asking.getStore() === true;
+}
+
+/**
+ * Asks the machine something that its files alone would not tell another, such as what a compiler makes of a folder.
+ *
+ * @param what names the subject in an error
+ * @param details all else that tells this question from others
+ * @param find returns JSON. If that is promised, the caller must await the result.
+ * @throws AssayError `unsupported` if an archive is open, and the run that it packed did not ask that
+ */
+export function askHost<Answer>(what: string, details: unknown, find: () => Answer): Answer {
+  const [manifest, onAnswer] = [archived('manifest'), host.observer?.onAnswer];
+  if (!manifest && !onAnswer) return find();
+  const question = asPacked(JSON.stringify([what, details])).replaceAll(join(packageFolder(), 'dist'), 'assay:');
+  const key = createHash('sha256').update(question).digest('hex').slice(0, 16);
+  if (!manifest) {
+    const answer = asking.run(true, find);
+    const keep = (found: unknown): unknown => {
+      onAnswer?.(key, found);
+      return found;
+    };
+    return (answer instanceof Promise ? answer.then(keep) : keep(answer)) as Answer;
+  }
+  answers ??= JSON.parse(readFileSync(manifest, 'utf8')).answers;
+  if (answers && key in answers) return answers[key] as Answer;
+  throw new AssayError(
+    'unsupported',
+    `the archive lacks ${asPacked(what)}`,
+    'Use the version of Assay that packed it, and set the variables that the adapter or the compose file reads.',
+  );
+}

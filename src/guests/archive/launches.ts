@@ -1,0 +1,31 @@
+import { type Launch, pathOnMachine } from '../linux/launch.js';
+import type { Report } from '../linux/wire/messages.js';
+import { archived, type HostObserver, onThisMachine, type Use } from './host.js';
+
+/** The node has these folders in place of the machine's. */
+const OF_NODE = { always: /^\/(dev|proc|sys)(\/|$)/, withoutImage: /^\/(assay|run|tmp)(\/|$)/ } as const;
+
+/** The launch with the files of the opened archive in place of this machine's. */
+export function overArchive(launch: Launch): Launch {
+  const image = archived('machine');
+  if (image === undefined) return launch;
+  const mounts = Object.entries(launch.mounted ?? {}).map(([path, source]) => [path, onThisMachine(source)]);
+  // The adapter runs inside the archive, and may write such a path into a node's settings.
+  return { ...launch, image, shared: [], mounted: { ...Object.fromEntries(mounts), [image]: image } };
+}
+
+/** Tells the observer of a file that a program has used. */
+export function reportUse(observer: HostObserver, launch: Launch, used: Report<'usedFile'>): void {
+  const { image = '', mounted, links, isOfHarness } = launch;
+  const { named, real, isOwn, isRead, isListed } = used;
+  const use = isListed ? 'listed' : isRead ? 'read' : 'seen';
+  if (OF_NODE.always.test(real)) return;
+  if (isOfHarness) return void (isOwn || observer.onHarnessUse?.(real, use));
+  const tell = (path: string, how: Use): void => {
+    const source = pathOnMachine({ mounted: { ...mounted, ...links } }, path);
+    if (!OF_NODE.always.test(source)) observer.onUse(source === path ? image : '', source, how);
+  };
+  if (named !== real) tell(named, 'linked');
+  // A file of the node hides the machine's, such as /etc/passwd. But folders that both have are merged.
+  if (!isOwn || (isListed && (image !== '' || !OF_NODE.withoutImage.test(real)))) tell(real, use);
+}

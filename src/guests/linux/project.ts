@@ -1,0 +1,43 @@
+// A program sees the user's project at one path, wherever it lies: an interpreter makes calls for each part of a path.
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { onThisMachine } from '../archive/host.js';
+
+/** The two folders above it have links to the project's surroundings, so that `../../lib` still works. */
+export const PINNED_PROJECT = '/assay/home/work/project';
+
+/** A node has its own. */
+const HIDDEN = ['/tmp', '/run'];
+
+/** The checkout of git in which Assay runs, or else the working folder. */
+export function projectFolder(): string {
+  for (let folder = process.cwd(); folder !== dirname(folder); folder = dirname(folder))
+    if (existsSync(join(folder, '.git'))) return folder;
+  return process.cwd();
+}
+
+export function isWithin(folder: string, path: string): boolean {
+  return path === folder || path.startsWith(join(folder, '/'));
+}
+
+/** Moves each path below a folder in an argument or a variable, also in `--option=PATH`, `-IPATH` and lists. */
+export function withFolderMoved(text: string, from: string | undefined, to: string): string {
+  if (from === undefined || !text.includes(from)) return text;
+  const literal = from.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  return text.replace(new RegExp(`(?<=^|^-\\w|[\\s=:,;"'@]|file://)${literal}(?=$|[/:,;"'])`, 'g'), () => to);
+}
+
+/** The symbolic links above {@link PINNED_PROJECT}, with their targets. */
+export function linksAround(project: string): Record<string, string> {
+  const links: Record<string, string> = {};
+  for (const up of ['..', '../..']) {
+    const real = posix.join(project, up);
+    const names = HIDDEN.includes(real) ? [] : (orUndefined(() => readdirSync(onThisMachine(real))) ?? []);
+    for (const name of [...names, posix.relative(real, project).replace(/\/.*/, '')].sort()) {
+      const path = posix.join(PINNED_PROJECT, up, name);
+      if (!isWithin(path, PINNED_PROJECT)) links[path] = posix.join(real, name);
+    }
+  }
+  return links;
+}

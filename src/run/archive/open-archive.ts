@@ -1,0 +1,112 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, lstatSync, realpathSync, truncateSync, utimesSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import { AssayError } from '../../core/kernel/errors.js';
+import { asPacked, host, OPENED_ARCHIVE, onThisMachine, PARTS } from '../../guests/archive/host.js';
+import { cachedImage, cacheImage, markUsed } from '../../guests/image/cache.js';
+import { unpack } from '../../guests/image/unpack.js';
+import { isWithin, withFolderMoved } from '../../guests/linux/project.js';
+import { workingSupervisor } from '../../guests/linux/supervisor.js';
+import { RunFolder } from '../../results/store/results.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { damaged, type Manifest, MOST, showSize } from './manifest.js';
+
+export interface OpenedArchive {
+  /** The run that was packed. */
+  readonly run: RunFolder;
+  /** The options with the archive's files in place of those of the project that was packed. */
+  relocated<Options extends RunOptions>(options: Options): Options;
+}
+
+/**
+ * Unpacks an archive into the cache, and makes it stand in for this machine for the rest of the process. The working folder
+ * becomes that of the archive. None of its code has run when this returns.
+ *
+ * @throws AssayError `bad-file` if it is damaged or too large; `unsupported` if this machine cannot run its programs
+ */
+export async function openArchive(file: string, manifest: Manifest): Promise<OpenedArchive> {
+  const { architecture, bytes, project, workingFolder } = manifest;
+  if (bytes > MOST.bytes)
+    throw damaged(file, `it unpacks to ${showSize(bytes)}, and the limit is ${showSize(MOST.bytes)}`);
+  if (architecture !== undefined && architecture !== process.arch) {
+    const wayOut = `Take its schedule, and replay that with a build for this machine: tar -xf ${file} ${PARTS.run}`;
+    throw new AssayError(
+      'unsupported',
+      `${file} has programs for ${architecture}, and this machine is ${process.arch}`,
+      wayOut,
+    );
+  }
+  // If Assay must start again in a container, it unpacks there.
+  if (architecture !== undefined) await workingSupervisor();
+  const folder = await unpacked(file, manifest);
+  process.env[OPENED_ARCHIVE] = folder;
+  host.archiveFile = realpathSync(file);
+  process.chdir(onThisMachine(workingFolder));
+  host.observer = {
+    onUse(root, path, use) {
+      const name = (root ? root + path : onThisMachine(path)).slice(folder.length + 1);
+      if (use !== 'read' || !Object.hasOwn(manifest.unread, name)) return;
+      // The program would read zeros, and be blamed for what follows.
+      const what = `a program has opened ${path}, which the archive lacks because the packed run did not open it`;
+      throw new AssayError('unsupported', what, 'Do this in the project.');
+    },
+  };
+  const moved = (value: unknown) =>
+    typeof value === 'string' ? withFolderMoved(asPacked(value), project, onThisMachine(project)) : value;
+  return {
+    run: new RunFolder(join(folder, PARTS.run)),
+    relocated: (options) => ({
+      ...options,
+      systemOptions: Object.fromEntries(
+        Object.entries(options.systemOptions).map(([name, value]) => [name, moved(value)]),
+      ),
+    }),
+  };
+}
+
+/** It is kept as images are, so `assay clean` removes it. */
+async function unpacked(file: string, manifest: Manifest): Promise<string> {
+  const hash = createHash('sha256');
+  await pipeline(createReadStream(file), hash);
+  const digest = hash.digest('hex').slice(0, 24);
+  const fill = async (root: string) => {
+    await unpackInto(root, file, manifest).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw damaged(file, error);
+      const wayOut = 'Free some space, or set TMPDIR to another disk.';
+      throw new AssayError('no-space', `the disk is full: ${file} unpacks to ${showSize(manifest.bytes)}`, wayOut);
+    });
+    return { name: `the archive ${file}`, digest };
+  };
+  const cached = cachedImage(digest) ?? (await cacheImage(digest, fill));
+  markUsed(cached);
+  return realpathSync(cached.root);
+}
+
+async function unpackInto(root: string, file: string, manifest: Manifest): Promise<void> {
+  let [bytes, entries] = [0, 0];
+  const plain = createGunzip();
+  const unpacking = unpack(plain, root, ({ name, type, size = 0 }) => {
+    if (entries++ > 0) bytes += size;
+    if (bytes > manifest.bytes) throw new Error(`it holds more than the ${showSize(manifest.bytes)} that it states`);
+    if (entries > MOST.entries + 1) throw new Error(`it has more than ${MOST.entries} entries`);
+    if (/^\/|(^|\/)\.\.(\/|$)/.test(name)) throw new Error(`its entry ${name} leads out of its folder`);
+    if (!['file', 'directory', 'symlink'].includes(type ?? '')) throw new Error(`its entry ${name} is a ${type}`);
+  });
+  await Promise.all([unpacking, pipeline(createReadStream(file), plain)]);
+  const top = realpathSync(root);
+  const inside = (name: string): string => {
+    const path = resolve(top, name);
+    if (!isWithin(top, path) || realpathSync.native(path) !== path) throw new Error(`${name} leads out of its folder`);
+    return path;
+  };
+  for (const name of [PARTS.run, PARTS.machine + manifest.workingFolder]) inside(name);
+  for (const [name, size] of Object.entries(manifest.unread)) {
+    const path = inside(name);
+    const { mtime } = lstatSync(path);
+    // A hole takes no room.
+    truncateSync(path, size);
+    utimesSync(path, mtime, mtime);
+  }
+}

@@ -1,0 +1,96 @@
+import { realpathSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { packageFolder } from '../../backends/package-files.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { cacheFolder } from '../../core/modules/cache-folder.js';
+import { isFile } from '../../core/reading/files.js';
+import { type HostObserver, PARTS, type Use } from '../../guests/archive/host.js';
+import type { Surroundings } from '../../guests/linux/node-launch.js';
+import { isWithin } from '../../guests/linux/project.js';
+import { FileTree } from './file-tree.js';
+import { ImportedFiles, MODULE } from './imported-files.js';
+
+/** Uses by path. */
+type Uses = Map<string, Set<Use>>;
+
+/** Collects what a run takes from this machine, and decides what goes into its archive. */
+export class UsedFiles implements HostObserver {
+  private readonly answers = new Map<string, unknown>();
+  /** By root. */
+  private readonly ofGuests = new Map<string, Uses>();
+  private readonly ofHarness: Uses = new Map();
+  private readonly programs = new Set<string>();
+  private readonly digests = new Map<string, string>();
+
+  /** @param skipped a folder whose files are no inputs */
+  constructor(
+    private readonly project: string,
+    private readonly skipped: string,
+  ) {}
+
+  readonly onUse = (root: string, path: string, use: Use): void =>
+    note(
+      getOrAdd(this.ofGuests, root, () => new Map()),
+      path,
+      use,
+    );
+  readonly onHarnessUse = (path: string, use: Use): void => note(this.ofHarness, path, use);
+  readonly onProgram = (path: string): void => void this.programs.add(path);
+  readonly onImage = (root: string, digest: string): void => void this.digests.set(root, digest);
+  readonly onAnswer = (key: string, answer: unknown): void => void this.answers.set(key, answer);
+
+  /** @returns the trees by their folders in the archive */
+  collect(): { trees: Map<string, FileTree>; answers: Record<string, unknown> } {
+    // Copied first, because what follows reads files too.
+    const ofHarness = pairsOf(this.ofHarness);
+    const machine = new FileTree('');
+    const images = new Map(
+      [...this.digests].map(([root, digest]) => [posix.join(PARTS.images, digest), new FileTree(root)]),
+    );
+    for (const tree of [machine, ...images.values()]) {
+      tree.add('/', 'seen');
+      for (const [path, use] of pairsOf(this.ofGuests.get(tree.root))) tree.add(path, use);
+    }
+    const imported = new ImportedFiles(machine);
+    for (const path of this.programs) imported.addModule(path);
+    machine.add(process.cwd(), 'seen');
+    const isInput = this.inputRule();
+    for (const [path, use] of ofHarness) {
+      const image = [...images.values()].find(({ root }) => isWithin(root, path));
+      if (image) image.add(path.slice(image.root.length), use);
+      else if (!isInput(path)) continue;
+      // Node's loader reads modules unseen.
+      else if (MODULE.test(path) && isFile(path)) imported.addModule(path);
+      else machine.add(path, use === 'listed' ? 'seen' : use, true);
+    }
+    const answers = [...this.answers].map(([key, answer]) => [key, withoutUnusedFolders(answer, machine)]);
+    return { trees: new Map([[PARTS.machine, machine], ...images]), answers: Object.fromEntries(answers) };
+  }
+
+  /** Of the files that Assay or an adapter reads, only the project's are packed. Packages follow from the imports. */
+  private inputRule(): (path: string) => boolean {
+    const ofAssay = ['dist', 'src', 'spec', 'workloads', 'nemeses'].map((name) => join(packageFolder(), name));
+    const others = [...ofAssay, this.skipped, cacheFolder(), '/proc', '/sys', '/dev'];
+    return (path) =>
+      isWithin(this.project, path) && !path.includes('/node_modules/') && !others.some((each) => isWithin(each, path));
+  }
+}
+
+function note(uses: Uses, path: string, use: Use): void {
+  getOrAdd(uses, path, () => new Set()).add(use);
+}
+
+function pairsOf(uses: Uses | undefined): [string, Use][] {
+  return [...(uses ?? [])].flatMap(([path, each]) => [...each].map((use): [string, Use] => [path, use]));
+}
+
+/** Keeps the user's `PATH` out of the archive, but for the folders that a program has used. */
+function withoutUnusedFolders(answer: unknown, { entries }: FileTree): unknown {
+  if (!('links' in Object(answer))) return answer;
+  const surroundings = answer as Surroundings;
+  const links = Object.entries(surroundings.links).filter(([, folder]) =>
+    entries.has(orUndefined(() => realpathSync(folder)) ?? ''),
+  );
+  return { ...surroundings, links: Object.fromEntries(links) };
+}

@@ -1,0 +1,62 @@
+// Plays a run and packs what it uses. In a fresh thread, no cache hides a file.
+import { parentPort, workerData } from 'node:worker_threads';
+import { AssayError } from '../../core/kernel/errors.js';
+import { COMPRESSED, HISTORY_FILE, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
+import { host, PARTS } from '../../guests/archive/host.js';
+import { projectFolder } from '../../guests/linux/project.js';
+import { LIVENESS_FILE } from '../../results/store/liveness-file.js';
+import { ResultsStore } from '../../results/store/results.js';
+import { SCHEDULE_FILE } from '../../results/store/schedule-file.js';
+import { loadPluginFiles } from '../catalogue/catalogue.js';
+import { isBuiltInFile } from '../catalogue/plugin-files.js';
+import { executeRun } from '../execute-run.js';
+import { assayVersion } from '../record/versions.js';
+import { FileTree } from './file-tree.js';
+import { watchReads } from './harness-reads.js';
+import { FORMAT } from './manifest.js';
+import type { Packed, PackingOrder, PackingReply } from './pack.js';
+import { UsedFiles } from './used-files.js';
+import { writeArchive } from './write-archive.js';
+
+async function playAndPack({ options, repeats, plugins, scratch, draft }: PackingOrder): Promise<Packed> {
+  const project = projectFolder();
+  const used = new UsedFiles(project, scratch);
+  host.observer = used;
+  watchReads(used.onHarnessUse);
+  for (const file of Object.values(plugins).flat()) if (!isBuiltInFile(file)) used.onProgram(file);
+  const store = new ResultsStore(scratch);
+  const record = await executeRun(options, {
+    catalogue: await loadPluginFiles(plugins),
+    store,
+    limits: { repeats },
+    signal: new AbortController().signal,
+    onProgress: () => {},
+  });
+  const { trees, answers } = used.collect();
+  const run = new FileTree(store.open(record.id).path);
+  for (const name of [
+    RUN_RECORD_FILE,
+    SCHEDULE_FILE,
+    HISTORY_FILE,
+    HISTORY_FILE + COMPRESSED,
+    LIVENESS_FILE,
+    LIVENESS_FILE + COMPRESSED,
+  ])
+    run.add(`/${name}`, 'read');
+  const files = await writeArchive(draft, new Map([[PARTS.run, run], ...trees]), {
+    format: FORMAT,
+    assay: assayVersion(),
+    system: options.system,
+    architecture: record.facts.processor && process.arch,
+    project,
+    workingFolder: process.cwd(),
+    answers,
+  });
+  return { record, project, files };
+}
+
+const reply: PackingReply = await playAndPack(workerData).catch((error: unknown) => {
+  if (!(error instanceof AssayError)) throw error;
+  return { code: error.code, message: error.message, wayOut: error.wayOut };
+});
+parentPort?.postMessage(reply);
