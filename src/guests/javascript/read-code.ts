@@ -1,3 +1,4 @@
+import { host } from '../archive/host.js';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -26,6 +27,7 @@ export async function readCode(main: string): Promise<{ code: Code; sources: str
   const indexOf = (path: string) => (paths.includes(path) ? paths.indexOf(path) : paths.push(path) - 1);
   const unnamed: Omit<CodeFile, 'name'>[] = [];
   for (const path of paths) {
+    host.observer?.onProgram?.(path);
     const file = await readFile(path);
     const { specifiers, folders } = mentionsIn(file.format === 'json' ? '' : file.text);
     const linksOf = (kind: LinkKind) => {

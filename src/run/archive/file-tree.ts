@@ -46,7 +46,7 @@ export class FileTree {
       left.unshift(...entry.target.split('/'));
       links++;
     }
-    if (use === 'read') this.read(real);
+    if (use === 'read') this.read(real, isOfHarness);
     if (use === 'listed')
       for (const name of orUndefined(() => readdirSync(this.root + real)) ?? [])
         this.entryAt(posix.join(real, name), true);
@@ -65,11 +65,12 @@ export class FileTree {
   }
 
   /** A program also needs its interpreter, which the kernel opens, and its symbols, at which faults aim. */
-  private read(path: string): void {
+  private read(path: string, isOfHarness: boolean): void {
     const entry = this.entries.get(path);
     if (!entry?.status.isFile() || entry.isRead) return;
     const head = orUndefined(() => readPart(this.root + path, 0, 256).toString('latin1'));
     entry.isRead = head !== undefined;
+    if (isOfHarness) return;
     const elf = head?.startsWith('\x7fELF') ? Elf.open(this.root + path) : undefined;
     const interpreter = elf
       ? /\/[\w/.+-]*\/ld[\w.-]*\.so[.\d]*(?=\0)/.exec(

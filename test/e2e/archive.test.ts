@@ -1,0 +1,186 @@
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { runOptions } from 'assay';
+import { type Headers, pack } from 'tar-stream';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
+import { NATIVE_GUESTS } from '../support/native-systems.js';
+import { assay } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
+
+/** It ends early unless it finds all its files, in their order. */
+const START = `#!/bin/sh -e
+cd "$(dirname "$0")"
+test -r marker
+test "$(ls -U parts | tr -d '\\n')" = abcdef
+test "$(cat ../beside/word)" = there
+test "$(ls -l private | cut -d ' ' -f 5)" = 14
+$(printf 'own-%s' tool)
+for part in $(echo "$PWD:$PATH" | tr '/:' '  '); do test -e "$part" || :; done
+exec ./keeper "$(cat end)"
+`;
+
+const FILES: Readonly<Record<string, string>> = {
+  'start.sh': START,
+  marker: '',
+  end: 'segv',
+  port: '8080',
+  private: 'private-secret',
+  '../beside/word': 'there',
+  '../tools/own-tool': '#!/bin/sh\n',
+  ...Object.fromEntries([...'dbfaec'].map((name) => [`parts/${name}`, ''])),
+  'store/naming/package.json': '{}',
+  'store/naming/index.js': "module.exports = 'started';",
+  'systems/started.ts': `import { readFileSync } from 'node:fs';
+    import name from 'naming';
+    import keeper from '../lib/keeper.ts';
+    export default { ...keeper, name, node: { ...keeper.node,
+      program: new URL('../start.sh', import.meta.url), clientPort: Number(readFileSync('port', 'utf8')) } };`,
+};
+
+describe.skipIf(await lacksSupervisor())('the crash of a server that a script starts', () => {
+  const top = buildFolder();
+  const [first, moved, home] = ['ci/project', 'a/longer/path/checkout', 'home'].map((name) => join(top, name)) as [
+    string,
+    string,
+    string,
+  ];
+  const archive = join(top, 'out/new/bug.tar.gz');
+  const pathOf = (project: string, more = '') => ({ PATH: `${more}${process.env.PATH}:${dirname(project)}/tools` });
+  let id: string;
+  let packing: Awaited<ReturnType<typeof assay>>;
+
+  beforeAll(async () => {
+    for (const [name, text] of Object.entries(FILES)) {
+      mkdirSync(dirname(join(first, name)), { recursive: true });
+      writeFileSync(join(first, name), text, { mode: 0o755 });
+    }
+    for (const folder of [home, join(first, 'node_modules'), join(top, 'a/longer')])
+      mkdirSync(folder, { recursive: true });
+    symlinkSync('../store/naming', join(first, 'node_modules/naming'));
+    cpSync(join(NATIVE_GUESTS, 'systems'), join(first, 'lib'), { recursive: true });
+    await compileC('keeper.c', first);
+    const flags = '--backend sim --nemesis none --time-limit 1s --recovery 1s --rate 50 --seed 1 --json'.split(' ');
+    const { stdout, stderr, exitCode } = await assay(first, ['run', 'started', ...flags], pathOf(first));
+    expect(exitCode, stderr + stdout).toBe(1);
+    id = JSON.parse(stdout).id;
+    const variables = { ...pathOf(first, '/path-secret:'), TOKEN: 'variable-secret' };
+    packing = await assay(first, ['replay', id, '--pack', archive], variables);
+    renameSync(first, join(dirname(first), 'checkout'));
+    renameSync(dirname(first), dirname(moved));
+  });
+
+  it('is packed with a list of its files, without variables and without the files that it did not open', () => {
+    expect(packing.exitCode, packing.all).toBe(1);
+    for (const name of ['keeper', 'start.sh', 'port', 'systems/started.ts', 'lib/races.ts'])
+      expect(packing.stdout).toContain(`./${name}\n`);
+    expect(packing.stdout).not.toMatch(/other events|quorum|passwd/);
+    expect(
+      /(private|path|variable)-secret/.exec(gunzipSync(readFileSync(archive)).toString('latin1'))?.[0],
+    ).toBeUndefined();
+    expect(readdirSync(dirname(archive))).toEqual(['bug.tar.gz']);
+  });
+
+  it('replays from its archive to the byte, without the project, but only with consent', async () => {
+    const refused = await quickAssay(home, ['replay', archive]);
+    expect([refused.exitCode, refused.stderr]).toEqual([254, expect.stringContaining('add --trust')]);
+    const { stdout, exitCode } = await assay(home, ['replay', archive, '--trust']);
+    expect(stdout).toMatch(/SIGSEGV.*to the byte\./s);
+    expect(exitCode).toBe(1);
+    expect((await quickAssay(home, ['debug', 'latest'])).stderr).toContain('add --trust');
+  });
+
+  inTurn(it)("is debugged from its archive, with the outputs in the user's folder", async () => {
+    const { stdout } = await assay(home, ['debug', archive, '--trust', '--stacks', '--pcap', 'packets']);
+    expect(stdout).toContain('keeper.c');
+    expect(existsSync(join(home, 'packets'))).toBe(true);
+  });
+
+  inTurn(it)('never reads a file whose content the archive lacks', async () => {
+    const look = ['--at', '0.1s', '--exec', 'n1', 'cat', '/assay/home/work/project/private'];
+    expect((await assay(home, ['debug', archive, '--trust', ...look])).stderr).toContain(
+      'private, which the archive lacks',
+    );
+  });
+
+  it('has the same events in another folder and with another PATH', async () => {
+    expect((await assay(moved, ['replay', id], pathOf(moved, '/opt/a:/opt/b:'))).stdout).toContain('to the byte.');
+  });
+
+  inTurn(it)('names the first difference after a file has changed, and tries nearby timings', async () => {
+    writeFileSync(join(moved, 'end'), 'never');
+    const { stdout } = await assay(moved, ['replay', id], pathOf(moved));
+    expect(stdout).toContain('a file that the program reads');
+    expect(stdout).toMatch(/The first difference is event \d+ of the history:\n {2}then: at .+\n {2}now: {2}at /);
+    expect(stdout).toContain('in 5 runs with slightly other timing');
+  });
+});
+
+describe('an archive', () => {
+  const folder = buildFolder();
+  const victim = join(folder, 'victim');
+  const link: Headers = { name: 'machine/link', type: 'symlink', linkname: folder };
+
+  async function archiveOf(fields: object, entries: readonly Headers[]): Promise<Buffer> {
+    const tar = pack();
+    const manifest = {
+      format: 1,
+      assay: '0',
+      system: 'raft',
+      project: '/p',
+      workingFolder: '/p',
+      bytes: 4,
+      unread: {},
+      answers: {},
+    };
+    tar.entry({ name: 'assay-archive.json' }, JSON.stringify({ ...manifest, ...fields }));
+    for (const name of ['run', 'machine', 'machine/p']) tar.entry({ name, type: 'directory' });
+    for (const entry of entries) tar.entry(entry, entry.type ? '' : 'text');
+    tar.finalize();
+    return gzipSync(await buffer(tar));
+  }
+
+  it.each<[string, object, Headers[]]>([
+    ['leads out of its folder', {}, [{ name: `../../../../..${victim}` }]],
+    ['leads out of its folder', { unread: { 'machine/link/victim': 1 } }, [link, { name: 'machine/link/victim' }]],
+    ['leads out of its folder', { workingFolder: '/link' }, [link]],
+    ['is a link', {}, [{ name: 'hard', type: 'link', linkname: victim }]],
+    ['that it states', {}, [{ name: 'one' }, { name: 'two' }]],
+    ['the limit is 4096.0 MiB', { bytes: 2 ** 33 }, []],
+    ['has programs for s390', { architecture: 's390' }, []],
+    ['Upgrade Assay', { format: 2 }, []],
+  ])('is refused with "%s" (%#)', async (message, fields, entries) => {
+    writeFileSync(victim, 'untouched');
+    writeFileSync(join(folder, 'bad.tgz'), await archiveOf(fields, entries));
+    expect((await quickAssay(folder, ['replay', 'bad.tgz', '--trust'])).stderr).toContain(message);
+    expect(readFileSync(victim, 'utf8')).toBe('untouched');
+  });
+
+  it.each([0, 60, -12])('that is cut at byte %i is named as damaged', async (end) => {
+    writeFileSync(join(folder, 'cut.tgz'), (await archiveOf({}, [])).subarray(0, end));
+    const { exitCode, stderr } = await quickAssay(folder, ['replay', 'cut.tgz', '--trust']);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('cut.tgz is no intact archive')]);
+  });
+
+  inTurn(it)('is written for a valid schedule of a built-in system, but over no other file', async () => {
+    const { nemeses: _, ...options } = runOptions({ system: 'raft', backend: 'sim', timeLimitMs: 1000, seed: 1 });
+    writeFileSync(join(folder, 'calm.json'), JSON.stringify({ format: 1, ...options, schedule: { faults: [] } }));
+    expect((await quickAssay(folder, ['replay', 'calm.json', '--pack', 'calm.json'])).stderr).toContain(
+      'would overwrite',
+    );
+    expect((await assay(folder, ['replay', 'calm.json', '--pack', 'calm'])).exitCode).toBe(0);
+    expect((await assay(folder, ['replay', 'calm', '--trust'])).stdout).toContain('to the byte.');
+  });
+});
