@@ -29,7 +29,8 @@ test "$(cat ../beside/word)" = there
 test "$(ls -l private | cut -d ' ' -f 5)" = 14
 $(printf 'own-%s' tool)
 for part in $(echo "$PWD:$PATH" | tr '/:' '  '); do test -e "$part" || :; done
-exec ./keeper "$(cat end)"
+cd /assay/data
+exec "$OLDPWD/keeper" "$(cat "$OLDPWD/end")"
 `;
 
 const FILES: Readonly<Record<string, string>> = {
@@ -38,6 +39,7 @@ const FILES: Readonly<Record<string, string>> = {
   end: 'segv',
   port: '8080',
   private: 'private-secret',
+  '../beside/path-secret/unused': '',
   '../beside/word': 'there',
   '../tools/own-tool': '#!/bin/sh\n',
   ...Object.fromEntries([...'dbfaec'].map((name) => [`parts/${name}`, ''])),
@@ -58,7 +60,9 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     string,
   ];
   const archive = join(top, 'out/new/bug.tar.gz');
-  const pathOf = (project: string, more = '') => ({ PATH: `${more}${process.env.PATH}:${dirname(project)}/tools` });
+  const pathOf = (project: string, more = '') => ({
+    PATH: `${more}${process.env.PATH}:${dirname(project)}/tools:${dirname(project)}/beside/path-secret`,
+  });
   let id: string;
   let packing: Awaited<ReturnType<typeof assay>>;
 
@@ -74,9 +78,9 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     await compileC('keeper.c', first);
     const flags = '--backend sim --nemesis none --time-limit 1s --recovery 1s --rate 50 --seed 1 --json'.split(' ');
     const { stdout, stderr, exitCode } = await assay(first, ['run', 'started', ...flags], pathOf(first));
-    expect(exitCode, stderr + stdout).toBe(1);
+    expect(exitCode, stderr).toBe(1);
     id = JSON.parse(stdout).id;
-    const variables = { ...pathOf(first, '/path-secret:'), TOKEN: 'variable-secret' };
+    const variables = { ...pathOf(first), TOKEN: 'variable-secret' };
     packing = await assay(first, ['replay', id, '--pack', archive], variables);
     renameSync(first, join(dirname(first), 'checkout'));
     renameSync(dirname(first), dirname(moved));
@@ -104,7 +108,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
 
   inTurn(it)("is debugged from its archive, with the outputs in the user's folder", async () => {
     const { stdout } = await assay(home, ['debug', archive, '--trust', '--stacks', '--pcap', 'packets']);
-    expect(stdout).toContain('keeper.c');
+    expect(stdout).toMatch(/fail +keeper/);
     expect(existsSync(join(home, 'packets'))).toBe(true);
   });
 

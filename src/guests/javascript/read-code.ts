@@ -1,4 +1,3 @@
-import { host } from '../archive/host.js';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -7,6 +6,7 @@ import { compileFunction } from 'node:vm';
 import enhancedResolve from 'enhanced-resolve';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { isFolder } from '../../core/reading/files.js';
+import { host } from '../archive/host.js';
 import type { Code, CodeFile, LinkKind } from './code.js';
 import { mentionsIn } from './specifiers.js';
 

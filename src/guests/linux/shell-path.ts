@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { findInPath } from '../../backends/process/command.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { isFile, readPart, statOf } from '../../core/reading/files.js';
+import { isFile, isFolder, readPart, statOf } from '../../core/reading/files.js';
 
 const USUAL = ['/usr/local/bin', '/usr/bin', '/bin', '/usr/local/sbin', '/usr/sbin', '/sbin'];
 
@@ -29,7 +29,7 @@ const known = new Map<string, ShellPath>();
 export function shellPath(words: readonly string[], users: readonly string[]): ShellPath {
   return getOrAdd(known, JSON.stringify([words, users, words.map((word) => statOf(word)?.mtimeMs)]), () => {
     const needed = new Set(commandsIn(words, users).map(dirname));
-    const own = users.filter((folder) => !USUAL.includes(folder));
+    const own = users.filter((folder) => !USUAL.includes(folder) && isFolder(folder));
     const others = own.filter((folder) => !needed.has(folder));
     const spare = Array.from({ length: Math.max(SPARE.count, others.length) }, (_, at) => `${SPARE.folder}/${at}`);
     return {

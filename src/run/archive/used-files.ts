@@ -89,8 +89,11 @@ function pairsOf(uses: Uses | undefined): [string, Use][] {
 function withoutUnusedFolders(answer: unknown, { entries }: FileTree): unknown {
   if (!('links' in Object(answer))) return answer;
   const surroundings = answer as Surroundings;
-  const links = Object.entries(surroundings.links).filter(([, folder]) =>
-    entries.has(orUndefined(() => realpathSync(folder)) ?? ''),
+  const isUsed = (folder: string): boolean => entries.has(orUndefined(() => realpathSync(folder)) ?? '');
+  const links = Object.entries(surroundings.links).filter(([, folder]) => isUsed(folder));
+  // A blank of the same length costs the same calls and memory.
+  const path = surroundings.path.replace(/[^:]+/g, (folder) =>
+    isUsed(folder) || /^((\/usr(\/local)?)?\/s?bin$|\/assay\/)/.test(folder) ? folder : folder.replace(/[^/]/g, '_'),
   );
-  return { ...surroundings, links: Object.fromEntries(links) };
+  return { ...surroundings, path, links: Object.fromEntries(links) };
 }
