@@ -38,7 +38,7 @@ export async function mayDifferByMachine(loaded: LoadedReplay, again: RunRecord)
   if (again.facts.systemCalls === undefined || isChanged(loaded, again)) return false;
   const earlier = await earlierRunOf(loaded);
   // Without its run, nothing tells whether the user has edited the schedule.
-  return earlier ? earlier.streamHash !== again.streamHash : loaded.folder === undefined;
+  return earlier !== undefined && earlier.streamHash !== again.streamHash;
 }
 
 /** The run that is repeated. For a schedule, that is the one beside it, unless the user has edited the schedule. */
