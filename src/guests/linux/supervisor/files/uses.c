@@ -38,29 +38,37 @@ bool is_untrapped_use(long number) {
 }
 
 void report_uses(const Thread *thread) {
-  const uint64_t *args = thread->call.args;
+  // Calls that name a file begin in one of these two ways.
+  union {
+    Address path;
+    struct {
+      uint64_t descriptor, path, flags;
+    } at;
+  } given;
+  memcpy(&given, thread->call.args, sizeof given);
+  int folder = (int)given.at.descriptor;
   switch (thread->call.number) {
     case SYS_openat:
-      return report_path(thread, (int)args[0], args[1], !(args[2] & (O_PATH | O_DIRECTORY)));
+      return report_path(thread, folder, given.at.path, !(given.at.flags & (O_PATH | O_DIRECTORY)));
     case SYS_execveat:
-      return report_path(thread, (int)args[0], args[1], true);
+      return report_path(thread, folder, given.at.path, true);
     case SYS_execve:
-      return report_path(thread, AT_FDCWD, args[0], true);
+      return report_path(thread, AT_FDCWD, given.path, true);
     case SYS_newfstatat:
     case SYS_statx:
     case SYS_readlinkat:
     case SYS_mkdirat:
     case SYS_faccessat:
     case SYS_faccessat2:
-      return report_path(thread, (int)args[0], args[1], false);
+      return report_path(thread, folder, given.at.path, false);
     case CALL_ACCESS:
     case SYS_chdir:
     case SYS_statfs:
-      return report_path(thread, AT_FDCWD, args[0], false);
+      return report_path(thread, AT_FDCWD, given.path, false);
     case SYS_inotify_add_watch:
-      return report_path(thread, AT_FDCWD, args[1], false);
+      return report_path(thread, AT_FDCWD, given.at.path, false);
     case SYS_getdents64:
-      return report_use(thread, (int)args[0], ".", false, true);
+      return report_use(thread, folder, ".", false, true);
     default:
       return;
   }
