@@ -69,7 +69,7 @@ export async function examineLostFailure(
   const subject = isChanged(loaded, again) ? 'That' : 'If the program has changed, that';
   const worth = speaksForFix ? `${subject} speaks for a fix. To confirm it` : 'That is no proof of a fix. For one';
   session.print(`${worth}: ${next.join(' ')}`);
-  if (schedule && !tried && (isChanged(loaded, again) || again.facts.systemCalls !== undefined))
+  if (schedule && !tried && isChanged(loaded, again))
     session.print('`--times 6` also tries it with slightly other timing.');
   return undefined;
 }
