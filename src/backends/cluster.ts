@@ -46,6 +46,8 @@ export interface FaultSettings {
   readonly upgrades: readonly OptionValues[];
   /** When the latest fault ended or will end, in cluster time. Timeouts count from that moment. */
   readonly calmFromUs: () => Micros;
+  /** Whether the load has yet to begin. */
+  readonly isSettingUp: () => boolean;
   /** Whether to give up on a membership change, first requested at `askedUs`, before it times out. */
   readonly isChangeHopeless: (askedUs: Micros) => boolean;
 }
@@ -66,6 +68,10 @@ export interface SimulatorSettings {
   readonly isThrifty: boolean;
   /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
   readonly skipsIdleWakeups: boolean;
+  /** Whether Assay's library takes the place of a simulated machine's libvoidstar.so. */
+  readonly replacesSdkLibrary: boolean;
+  /** Whether the machines' own programs are the load. They may then ask for a time without faults. */
+  readonly runsCommands: boolean;
   /** See the run's option `tellsMembers`. */
   readonly tellsMembers: boolean;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. */
@@ -140,6 +146,7 @@ const DEFAULTS: Settings = {
   kinds: FAULT_KINDS,
   upgrades: [],
   calmFromUs: () => 0,
+  isSettingUp: () => false,
   isChangeHopeless: () => false,
   isUsers: false,
   isLean: false,
@@ -147,6 +154,8 @@ const DEFAULTS: Settings = {
   pinsHost: true,
   isThrifty: true,
   skipsIdleWakeups: true,
+  replacesSdkLibrary: true,
+  runsCommands: false,
   tellsMembers: true,
   seesFunctions: false,
   awaitedFunctions: [],

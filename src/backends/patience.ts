@@ -25,6 +25,8 @@ export interface PatiencePorts {
   readonly calmFromUs: () => Micros;
 }
 
+export type PatienceTime = Omit<PatiencePorts, 'clock'> & { readonly clock: Pick<Clock, 'nowUs'> };
+
 /**
  * A timeout that keeps restarting while other faults are in force. A fault may outlast any fixed timeout, and a correct
  * cluster need not react before the fault ends.
@@ -34,7 +36,7 @@ export class Patience {
   private fromUs: Micros;
 
   constructor(
-    private readonly ports: PatiencePorts,
+    private readonly ports: PatienceTime,
     private readonly limitMs: number,
   ) {
     this.beganUs = ports.clock.nowUs();

@@ -1,10 +1,10 @@
 import type { Micros } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
-import type { MachineId, ProgramEnd, Programs } from '../core/ports/programs.js';
+import type { MachineId, ProgramEnd, ProgramStart, Programs } from '../core/ports/programs.js';
 
 const MOST_OUTPUT = 1000;
 
-interface BriefRun {
+interface BriefRun extends Pick<ProgramStart, 'env' | 'user'> {
   readonly clock: Clock;
   readonly programs: Pick<Programs, 'start'>;
   readonly limitUs: Micros;
@@ -20,11 +20,13 @@ interface BriefRun {
 export async function runBriefly(
   machine: MachineId,
   args: readonly string[],
-  { clock, programs, limitUs, pause }: BriefRun,
+  { clock, programs, limitUs, pause, env, user }: BriefRun,
 ): Promise<string | undefined> {
   const seen: { output: string; end?: ProgramEnd } = { output: '' };
   const running = programs.start(machine, {
     args,
+    env,
+    user,
     onOutput: (_, bytes) => {
       seen.output = (seen.output + Buffer.from(bytes).toString()).slice(-MOST_OUTPUT);
     },

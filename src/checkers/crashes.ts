@@ -53,6 +53,7 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   shutdown: 'while the run stopped the nodes',
   traitor: 'of a traitor',
   'companion-exit': "of a companion's command",
+  restarted: 'during a start, with a policy to restart',
 };
 
 interface Seen {

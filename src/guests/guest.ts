@@ -143,7 +143,12 @@ export interface Equipment {
   readonly callUs?: Micros | undefined;
   /** Folders of this machine that a program without an image must see, even below /tmp. */
   readonly neededFolders?: readonly string[] | undefined;
+  /** Assay's own files for a Linux program, by the path at which it sees them. */
+  readonly tools?: Readonly<Record<string, Tool>> | undefined;
 }
+
+/** It is built from the C file of its name in `docker/`. */
+export type Tool = 'voidstar' | 'stop-faults';
 
 /** What a Linux program needs in addition to its {@link Machine}. */
 export interface Kernel extends Equipment {

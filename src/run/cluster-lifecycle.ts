@@ -6,7 +6,7 @@ import { awaitedFunctions } from './faults/aim.js';
 import { omissionsOf } from './plan/omissions.js';
 import { plannedKinds } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
-import { keepsOldPace } from './record/corrections.js';
+import { keepsOldPace, predatesSdkTools } from './record/corrections.js';
 import type { RunContext } from './run-context.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
@@ -68,24 +68,28 @@ export async function removeCluster(run: RunContext): Promise<void> {
   run.hooks.emit('afterRemoval');
 }
 
-function faultSettings({ plan, hooks }: RunContext): FaultSettings {
+function faultSettings(run: RunContext): FaultSettings {
+  const { plan, hooks } = run;
   return {
     kinds: plannedKinds(plan),
     upgrades: [
       ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
       ...scheduledFaults(plan.options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
     ],
+    isSettingUp: () => run.loadStartUs === undefined,
     calmFromUs: () => hooks.ask('calmFromUs')[0] ?? 0,
     isChangeHopeless: (askedUs) => hooks.ask('isChangeHopeless', askedUs).includes(true),
   };
 }
 
-function simulatorSettings({ plan, environment, cutOff, progress }: RunContext): SimulatorSettings {
+function simulatorSettings({ plan, environment, cutOff, progress, commands }: RunContext): SimulatorSettings {
   const { options } = plan;
   const isAimed = [...plan.nemeses, ...(options.schedule?.faults ?? [])].some(({ at }) => at);
   return {
     isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
     isLean: options.lean === true,
+    runsCommands: commands !== undefined,
+    replacesSdkLibrary: !predatesSdkTools(options),
     skipsIdleWakeups: !keepsOldPace(options),
     isThrifty: options.thrifty === true,
     tellsMembers: options.tellsMembers === true,

@@ -4,6 +4,7 @@ import { execaSync } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
+import { copyPrograms } from '../support/copy-programs.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -11,16 +12,13 @@ import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { inTurn } from '../support/turns.js';
 
-const PROGRAMS = ['sh', 'sleep', 'rm', 'chmod'].map((name) => `/bin/${name}`);
 const KILL = ['--nemesis', 'kill:target=all,interval=0.2s,duration=0.1s,rounds=1', '--seed', '1'];
 
 /** A copy of the project, whose image gets this machine's shell, and whose data folder has a file of the user's. */
 function project(): string {
   const folder = temporaryFolder();
   cpSync(join(PACKAGE_ROOT, 'test/support/compose-commands'), folder, { recursive: true });
-  const libraries = execaSync('ldd', PROGRAMS).stdout.match(/\/\S+(?= \()/g) ?? [];
-  for (const path of new Set([...PROGRAMS, ...libraries]))
-    cpSync(path, join(folder, 'image/root', path), { dereference: true });
+  copyPrograms(['sh', 'sleep', 'rm', 'chmod'], join(folder, 'image/root'));
   for (const path of ['image/root/tmp', 'data']) mkdirSync(join(folder, path));
   writeFileSync(join(folder, 'data/mine'), 'kept');
   return folder;
@@ -43,7 +41,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
       'sim',
       2,
     ]);
-    expect(stderr).toContain('Nodes: n1 is store. Companions, which faults spare: init, client.');
+    expect(stderr).toContain('Nodes: n1 is store.\nJobs: init.\nClients: client.');
     expect(stderr).toContain("The services get your shell's PASSWORD");
     expect(execaSync('grep', ['-rl', 'open-sesame', 'results'], { cwd: folder, reject: false }).exitCode).toBe(1);
     expect(readdirSync(join(folder, 'data'))).toEqual(['mine']);
@@ -129,11 +127,11 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     expect(all).toMatch(/Next: assay hunt compose --compose \S+compose\.yml/);
   });
 
-  inTurn(it)('names `assay new system` if the images have no test commands', async () => {
+  inTurn(it)('names `assay new system` if the images have no test commands, and the client idles', async () => {
     const folder = project();
     writeFileSync(join(folder, 'bare.yml'), 'services: { client: { volumes: !reset [] } }');
-    const { all, exitCode } = await assay(folder, ['hunt', '--compose', 'compose.yml,bare.yml', '--jobs', '1']);
-    expect(all).toContain('assay new system NAME --compose');
-    expect(exitCode).toBe(254);
+    const { all, exitCode } = await assay(folder, ['run', '--compose', 'compose.yml,bare.yml', ...KILL]);
+    expect(all.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
+    expect(exitCode).toBe(2);
   });
 });

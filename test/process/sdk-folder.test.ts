@@ -20,8 +20,9 @@ it("a node's processes do not overwrite each other's assertions, although each t
   writeSync(first, line('first'));
   writeSync(second, line('second'));
   appendFileSync(join(appended, 'sdk.jsonl'), line('shell'));
+  writeFileSync(join(appended, 'own.json'), `no assertion\n${line('own')}`);
   folder.close();
-  expect(seen.sort()).toEqual(['first', 'second', 'shell']);
+  expect(seen.sort()).toEqual(['first', 'own', 'second', 'shell']);
 });
 
 it('an SDK whose lines have stayed in its buffer gives a warning', () => {

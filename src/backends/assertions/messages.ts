@@ -8,7 +8,7 @@ export type SdkMessage =
   | { readonly kind: 'assertion'; readonly evaluation: Evaluation }
   /** The system is ready for test commands and faults. */
   | { readonly kind: 'set-up' }
-  /** From Assay's script for `$ANTITHESIS_STOP_FAULTS`, which has this process id. */
+  /** From Assay's program for `$ANTITHESIS_STOP_FAULTS`, which has this process id. */
   | { readonly kind: 'stop-faults'; readonly seconds: number; readonly pid: number }
   /** The first line of an SDK. */
   | { readonly kind: 'greeting' }

@@ -11,8 +11,28 @@ export const SDK_FILES = { local: 'local.jsonl', appended: 'sdk.jsonl' } as cons
 export const LOCAL_VARIABLE = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 export const FOLDER_VARIABLE = 'ANTITHESIS_OUTPUT_DIR';
 
-/** If this file exists, an SDK gives its lines to it. Report that with the message `has-library`. */
+/** If this file exists, an SDK gives its lines to it. Put docker/voidstar.c there, or report `has-library`. */
 export const SDK_LIBRARY = '/usr/lib/libvoidstar.so';
+
+/** Where a machine has docker/stop-faults.c. */
+export const STOP_FAULTS = '/assay/borrowed/stop-faults';
+
+/** The variable that names it, for all programs in a run of test commands: a machine's own may be the workload. */
+export function stopFaultsVariable({ runsCommands }: { readonly runsCommands: boolean }): Record<string, string> {
+  return runsCommands ? { ANTITHESIS_STOP_FAULTS: STOP_FAULTS } : {};
+}
+
+/** Whether a file below {@link FOLDER_VARIABLE} is read, whoever has named it. docker/collect-files has the same rule. */
+export function mayHaveLines(path: string): boolean {
+  return /\.jsonl?$/.test(path);
+}
+
+/** A listener for a file that a program has named, which may be about other things than assertions. */
+export function tolerant(listener: SdkListener): SdkListener {
+  return (timeUs, machine, message) => {
+    if (message.kind !== 'unreadable' || message.line.includes('"antithesis_')) listener(timeUs, machine, message);
+  };
+}
 
 /**
  * The variables to add to a machine's environment. None if the run does not listen.

@@ -22,6 +22,7 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   shutdown: 'while the run stopped it',
   traitor: 'as a traitor',
   'companion-exit': 'as a companion',
+  restarted: 'during its start, and was restarted',
 };
 
 interface Line {

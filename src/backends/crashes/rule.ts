@@ -43,6 +43,8 @@ export interface Situation extends DiskTrouble {
   readonly member?: 'removed' | 'empty' | undefined;
   /** A companion's command may end, and may be a client that faults make fail. */
   readonly isCompanion?: boolean;
+  /** Whether it is still starting, and has a policy that starts it again. */
+  readonly mayRestart?: boolean;
   /** Whether the run has asked it to stop. */
   readonly isStopping?: boolean;
   /** Whether any of its processes has answered. If not, its command is most likely wrong. */
@@ -136,7 +138,7 @@ function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
 }
 
 function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: Situation): Excuse | undefined {
-  const { disk, member, isStopping, isCompanion, machine } = situation;
+  const { disk, member, isStopping, isCompanion, mayRestart, machine } = situation;
   const { end, panic } = incident;
   // SIGBUS is how Linux tells a program that it cannot read or write a mapped file.
   if (manner === 'runtime-error') return disk && signalOf(crash) === 'SIGBUS' ? 'bad-disk' : undefined;
@@ -145,8 +147,10 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
   if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
+  const hasGivenUp = () => manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest);
+  if (mayRestart && hasGivenUp()) return 'restarted';
   // Its command may also be a script that tries a client again and again, and so lives on.
-  if (isCompanion && (manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest))) return 'companion-exit';
+  if (isCompanion && hasGivenUp()) return 'companion-exit';
   if (end) return undefined;
   if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
   const isOfThread =

@@ -6,7 +6,7 @@ import { forNode, namesNoLeader } from '../../core/contracts/system.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { mergeCausally } from '../../core/history/causal-merge.js';
-import type { NodeStatus } from '../../core/history/events.js';
+import type { Excuse, NodeStatus } from '../../core/history/events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -25,6 +25,7 @@ import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveDataFiles, saveLog } from '../saved-log.js';
 import type { TiedMachine } from '../ties/machines.js';
+import { PORTLESS_US, Restarts } from '../ties/restarts.js';
 import { startInOrder } from '../ties/start-order.js';
 import { within } from '../within.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
@@ -131,6 +132,7 @@ export class DockerCluster implements Cluster {
    */
   private readonly machineClock = new ClockOffset();
   private readonly crashes: ContainerCrashes;
+  private readonly restarts: ReadonlyMap<MachineId, Restarts>;
   /** Nodes that have answered at least once. */
   private readonly haveAnswered = new Set<NodeId>();
   private readonly haveListened = new Set<NodeId>();
@@ -165,10 +167,14 @@ export class DockerCluster implements Cluster {
       { engine, clock: this.clock, sdk: this.sdk, containerOf: (id) => this.container(id), onError: this.lose },
     );
     this.programs = hosted ? undefined : programs;
+    this.crashes = new ContainerCrashes(options, programs.companions, this.clock, engineAheadMs);
+    this.restarts = new Map(
+      parts.machines.map((ties) => [ties.id, new Restarts(ties, { ...options, clock: this.clock })]),
+    );
     this.companions = new Map(
       parts.companions.map(({ container, hasCommand }) => [
         container.id,
-        new DockerCompanion(container, hasCommand, programs, (code) => this.crashes.commandFailed(container, code)),
+        new DockerCompanion(container, hasCommand, programs, this.crashes, this.restartsOf(container.id)),
       ]),
     );
     this.machines = new Map([
@@ -188,10 +194,13 @@ export class DockerCluster implements Cluster {
       [...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control, waiting)]),
     );
     this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct, waiting)]));
-    this.crashes = new ContainerCrashes(options, programs.companions, this.clock, engineAheadMs);
     this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
     this.afterStarts = new AfterStarts({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
-    for (const [id, { process }] of containers) process.onStart = () => this.afterStarts.started(id);
+    for (const [id, { process }] of containers)
+      process.onStart = () => {
+        this.restartsOf(id).started();
+        this.afterStarts.started(id);
+      };
     this.faults = new DockerFaults({
       ...waiting,
       system: system.name,
@@ -261,7 +270,7 @@ export class DockerCluster implements Cluster {
       await machine.createServer();
       if (!sdk) return;
       const hasLibrary = await getOrAdd(libraries, machine.spec.image, () => machine.hasFile(SDK_LIBRARY));
-      if (hasLibrary) this.options.onSdk?.(0, machine.id, { kind: 'has-library' });
+      if (hasLibrary || this.options.runsCommands) await machine.linkSdkTools(hasLibrary);
       await collecting;
       await sdk.add(machine.id, machine.uid);
     };
@@ -281,9 +290,11 @@ export class DockerCluster implements Cluster {
       exitCodeOf: async (id) => {
         signal.throwIfAborted();
         if (this.companions.has(id)) return this.companions.get(id)?.exitCode;
-        const { state, exitCode } = await this.container(id).process.inspect();
-        return state === 'stopped' ? exitCode : undefined;
+        const node = this.container(id);
+        return (await node.process.examine()) === 'stopped' ? await node.exitCode() : this.restartsOf(id).exitCodeOfJob;
       },
+      healthCheckOf: (id) => this.container(id).healthCheck,
+      onNote: this.options.onNote,
       lastLines: async (id) => (await this.lastLines(id)).trimStart(),
     });
     await Promise.race([starts, this.lost]);
@@ -404,7 +415,10 @@ export class DockerCluster implements Cluster {
       timeUs: Math.round(stoppingUs + 1000 * (wallMs - stoppingMs)),
     }));
     await this.companions.get(node.id)?.reported;
-    this.crashes.examine(node, log, stoppingUs, this.haveAnswered.has(node.id));
+    this.crashes.examine(node, log, stoppingUs, {
+      hasAnswered: this.haveAnswered.has(node.id),
+      isCompanion: this.restartsOf(node.id).mayBeJob,
+    });
     if (this.companions.has(node.id)) return lines.length > 0 ? saveLog(this.options, node.id, lines) : undefined;
     onLog?.(node.id, { lines, isCutOff: !isSameLine(log[0], this.firstLines.get(node.id)) });
     for (const end of endedHelpers(log, stoppingMs)) onNote(`${node.id}: ${end}; the server went on`);
@@ -444,15 +458,30 @@ export class DockerCluster implements Cluster {
     }
   }
 
-  /** Reports a server that ended although neither a fault nor the run had ended it. */
-  async reportCrash(node: NodeContainer, end: UnexpectedExit): Promise<void> {
-    if (this.companions.has(node.id)) return this.lose(containerLost(`The container of ${node.id}`, end.exitCode));
-    this.serving.delete(node.id);
+  /**
+   * Handles a server that ended although neither a fault nor the run had ended it.
+   *
+   * @returns the pause after which it starts again, if it does
+   */
+  async onUnexpectedExit(node: NodeContainer, end: UnexpectedExit): Promise<Micros | undefined> {
+    if (this.companions.has(node.id)) return void this.lose(containerLost(`The container of ${node.id}`, end.exitCode));
+    const wasServing = this.serving.delete(node.id);
+    const restarts = this.restartsOf(node.id);
+    const excuse = restarts.isDone(end.exitCode) ? undefined : await this.reportCrash(node, end);
+    const pauseUs = restarts.pauseAfter(end.exitCode, excuse);
+    if (restarts.exitCodeOfJob !== undefined) await node.becomeIdle();
+    if (wasServing && pauseUs !== undefined) this.serving.add(node.id);
+    return pauseUs;
+  }
+
+  private async reportCrash(node: NodeContainer, end: UnexpectedExit): Promise<Excuse | undefined> {
+    const ofEnd = this.restartsOf(node.id).situationOf(end.exitCode);
     const trouble = node.troubleAt();
     // The crash is reported even if its log cannot be read.
     const log = await node.log(LOG_LINES_READ).catch(() => []);
     const fromMs = end.startedMs + this.parts.engineAheadMs;
-    this.crashes.ended(node, end, log, {
+    return this.crashes.ended(node, end, log, {
+      ...ofEnd,
       ...trouble,
       hasAnswered: this.haveAnswered.has(node.id),
       machine: {
@@ -493,8 +522,7 @@ export class DockerCluster implements Cluster {
   private async failIfGone(silent: readonly NodeId[]): Promise<void> {
     for (const id of silent) {
       const node = this.container(id);
-      await node.process.examine();
-      if ((await node.processState()) !== 'stopped') continue;
+      if ((await node.process.examine()) !== 'stopped') continue;
       throw await this.notReady(`${id} ended with exit code ${await node.exitCode()}`, [id]);
     }
   }
@@ -517,7 +545,7 @@ export class DockerCluster implements Cluster {
 
   private async untilServing(id: NodeId): Promise<boolean> {
     const deadline = performance.now() + Math.max(SERVING_TIMEOUT_MS, this.options.startTimeoutMs ?? 0);
-    while (performance.now() < deadline) {
+    while (performance.now() < deadline || this.restartsOf(id).isTrying) {
       if (this.afterStarts.isDone(id) && (await this.ask(this.direct, id, 500)).up) {
         if (this.container(id).troubleAt().member === 'empty') this.container(id).setTrouble({ member: undefined });
         await this.clocks.get(id)?.afterStart();
@@ -525,7 +553,7 @@ export class DockerCluster implements Cluster {
         if (!this.container(id).isHeld('down')) this.serving.add(id);
         return true;
       }
-      if ((await this.container(id).processState()) === 'stopped') return false;
+      if ((await this.container(id).process.examine()) === 'stopped') return false;
       await wait(30);
     }
     // The wait timed out, but the node is running and may answer later, so let clients reach it. Otherwise their
@@ -553,9 +581,13 @@ export class DockerCluster implements Cluster {
 
   private async statusWithin(limitMs: number, requests: Requests, node: NodeId): Promise<NodeStatus> {
     const { system } = this.options;
-    if (system.lacksStatus) return { up: await this.listens(node) };
-    const status = system.status(requests, node, this.nodes, this.address);
-    return await within(this.clock, usFromMs(limitMs), status, () => ({ up: false }));
+    const status = system.lacksStatus
+      ? { up: await this.listens(node) }
+      : await within(this.clock, usFromMs(limitMs), system.status(requests, node, this.nodes, this.address), () => ({
+          up: false,
+        }));
+    if (status.up) this.restartsOf(node).cameUp(!system.lacksStatus || this.haveListened.has(node));
+    return status;
   }
 
   /**
@@ -568,7 +600,9 @@ export class DockerCluster implements Cluster {
     const listens = await this.sidecars.listens(id, node.clientPort).catch(() => false);
     if (listens) this.haveListened.add(id);
     if (node.clientPort !== ANY_PORT || this.haveListened.has(id)) return listens;
-    return (await node.processState()) === 'running';
+    const { state, startedMs } = await node.process.inspect();
+    const mayGiveUp = this.parts.machines.some((machine) => machine.id === id && machine.restart);
+    return state === 'running' && (!mayGiveUp || usFromMs(Date.now() - startedMs) > PORTLESS_US);
   }
 
   private async readMachineClock(id: NodeId): Promise<void> {
@@ -581,6 +615,10 @@ export class DockerCluster implements Cluster {
       if (!parsed?.success) return;
       this.machineClock.observe({ askedUs, answeredUs, machineUs: parsed.data.clock.machineUs });
     }
+  }
+
+  private restartsOf(id: MachineId): Restarts {
+    return this.restarts.get(id) as Restarts;
   }
 
   private container(id: NodeId): NodeContainer {

@@ -1,3 +1,6 @@
+import { msFromUs } from '../../core/kernel/units.js';
+import type { Restarts } from '../ties/restarts.js';
+import type { ContainerCrashes } from './container-crashes.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { DockerPrograms } from './programs.js';
 
@@ -14,7 +17,8 @@ export class DockerCompanion {
     readonly container: NodeContainer,
     hasCommand: boolean,
     private readonly programs: DockerPrograms,
-    private readonly onFailure: (exitCode: number) => Promise<void>,
+    private readonly crashes: ContainerCrashes,
+    private readonly restarts: Restarts,
   ) {
     if (hasCommand) container.process.onStart = () => this.runCommand();
   }
@@ -31,15 +35,27 @@ export class DockerCompanion {
   private runCommand(): void {
     if (this.exitCode !== undefined) return;
     const { id } = this.container;
+    const startedMs = Date.now();
+    this.restarts.cameUp(true);
     this.started = this.programs.start(id, {
       args: [],
       isLogged: true,
       onOutput: () => undefined,
       onEnd: (end) => {
         if (end.kind === 'killed') return;
-        this.exitCode = end.code;
-        if (end.code !== 0) this.reported = this.onFailure(end.code);
+        if (end.code === 0) this.exitCode = 0;
+        else this.reported = this.failed(startedMs, end.code);
       },
     }).started;
+  }
+
+  private async failed(startedMs: number, exitCode: number): Promise<void> {
+    const { container, crashes, restarts } = this;
+    const { startsMs } = container.process;
+    const life = startsMs.length;
+    const excuse = await crashes.commandFailed(container, { startedMs, exitCode }, restarts.situationOf(exitCode));
+    const pauseUs = restarts.pauseAfter(exitCode, excuse);
+    if (pauseUs === undefined) this.exitCode = exitCode;
+    else setTimeout(() => life === startsMs.length && this.runCommand(), msFromUs(pauseUs)).unref();
   }
 }

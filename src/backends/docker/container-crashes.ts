@@ -1,3 +1,4 @@
+import type { Excuse } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -31,17 +32,28 @@ export class ContainerCrashes {
     end: Pick<UnexpectedExit, 'startedMs' | 'endedMs' | 'exitCode'>,
     log: readonly LogLine[],
     situation: Situation,
-  ): void {
+  ): Excuse | undefined {
     const own = this.timed(log.filter(({ wallMs }) => wallMs >= end.startedMs + this.engineAheadMs));
     const reports = this.reports.get(id);
-    reports?.report(reports.ofEnd(own, this.onAxis(end.endedMs), { kind: 'exited', code: end.exitCode }, situation));
+    const finding = reports?.ofEnd(own, this.onAxis(end.endedMs), { kind: 'exited', code: end.exitCode }, situation);
+    if (finding) reports?.report(finding);
+    return finding?.excuse;
   }
 
   /** Judges a companion's command, which has just ended. Its container goes on. */
-  async commandFailed(companion: NodeContainer, exitCode: number): Promise<void> {
-    const [startedMs = 0, endedMs] = [companion.process.startsMs.at(-1), this.clock.wallMs() + this.engineAheadMs];
+  async commandFailed(
+    companion: NodeContainer,
+    { startedMs, exitCode }: Pick<UnexpectedExit, 'startedMs' | 'exitCode'>,
+    ofEnd: Partial<Situation>,
+  ): Promise<Excuse | undefined> {
+    const endedMs = this.clock.wallMs() + this.engineAheadMs;
     const log = await companion.log().catch(() => []);
-    this.ended(companion, { startedMs, endedMs, exitCode }, log, { isCompanion: true, hasAnswered: true, machine: {} });
+    return this.ended(companion, { startedMs, endedMs, exitCode }, log, {
+      ...ofEnd,
+      isCompanion: true,
+      hasAnswered: true,
+      machine: {},
+    });
   }
 
   /**
@@ -49,11 +61,16 @@ export class ContainerCrashes {
    *
    * @param stoppingUs when the run began to stop its servers
    */
-  examine(node: NodeContainer, log: readonly LogLine[], stoppingUs: Micros, hasAnswered: boolean): void {
+  examine(
+    node: NodeContainer,
+    log: readonly LogLine[],
+    stoppingUs: Micros,
+    { hasAnswered, isCompanion = false }: Situation,
+  ): void {
     const situationAt = (timeUs: Micros): Situation => ({
       ...node.troubleAt(this.originMs + msFromUs(timeUs)),
       isStopping: timeUs >= stoppingUs,
-      isCompanion: this.companions.includes(node.id),
+      isCompanion: isCompanion || this.companions.includes(node.id),
       hasAnswered,
       machine: {},
     });

@@ -5,7 +5,7 @@ import { forNode, namedImageOf } from '../../core/contracts/system.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { sdkVariables } from '../assertions/sdk-files.js';
+import { sdkVariables, stopFaultsVariable } from '../assertions/sdk-files.js';
 import type { ResolvedClusterOptions } from '../cluster.js';
 import { versionsOf } from '../upgrades.js';
 import { stepsVariable, writesSteps } from '../written-steps.js';
@@ -50,7 +50,7 @@ export function nodeSpec(
     image: images.server.tag,
     sidecarImage: images.sidecar.tag,
     labels,
-    changeable: upgrades.length > 0,
+    changeable: upgrades.length > 0 || serverOf(system).perNode?.[id]?.mayBeJob === true,
   };
   const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverOf(system, id).dataFolder : undefined;
   switch (system.node.kind) {
@@ -59,7 +59,12 @@ export function nodeSpec(
       throw new AssayError('unsupported', `${system.name} does not run in containers`, 'Try --backend process.');
     case 'container': {
       const { env: given, ...what } = system.node.command({ id, nodes, options: systemOptions });
-      const env = { ...given, ...stepsVariable(system), ...sdkVariables(options.onSdk, id, given, sdkFolderOf(id)) };
+      const env = {
+        ...given,
+        ...stepsVariable(system),
+        ...stopFaultsVariable(options),
+        ...sdkVariables(options.onSdk, id, given, sdkFolderOf(id)),
+      };
       const node = forNode(system.node, id);
       const { clientPort, ports: namedPorts = {}, dataFolder, hostNames = [] } = node;
       const spec = { ...common, ...what, clientPort, namedPorts, ownDisk, hostNames, writesSteps: writesSteps(system) };
@@ -102,7 +107,7 @@ interface CompanionParts extends Omit<NodeParts, 'images' | 'keys'> {
 
 /** What a companion's containers run. */
 export function companionSpec(
-  { nodes, systemOptions, onSdk }: ResolvedClusterOptions,
+  { nodes, systemOptions, onSdk, runsCommands }: ResolvedClusterOptions,
   { id, run, labels, companion, index, images }: CompanionParts,
 ): Omit<NodeSpec, 'publishedPorts'> {
   const { command = [], env, ...what } = companion.command?.({ id, nodes, options: systemOptions }) ?? {};
@@ -119,7 +124,7 @@ export function companionSpec(
     labels,
     idles: true,
     command: program === undefined ? command : [program, ...command.slice(1)],
-    env: { ...env, ...sdkVariables(onSdk, id, env, sdkFolderOf(id)) },
+    env: { ...env, ...stopFaultsVariable({ runsCommands }), ...sdkVariables(onSdk, id, env, sdkFolderOf(id)) },
     clientPort: ANY_PORT,
     hostNames: companion.hostNames ?? [],
     ...('name' in described && {

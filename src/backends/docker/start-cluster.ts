@@ -1,9 +1,9 @@
 import { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type ClusterOptions, resolveClusterOptions } from '../cluster.js';
+import { fixedAddresses } from '../ties/addresses.js';
 import { tiedMachines } from '../ties/machines.js';
 import { requireOrder } from '../ties/start-order.js';
 import { ownedVolumes } from '../ties/volume-owners.js';
@@ -15,6 +15,7 @@ import { harnessContainer } from './containers/harness-container.js';
 import { imagesOf, type SystemImages } from './containers/images.js';
 import { LABEL, labelsOf, thisProcess } from './containers/labels.js';
 import { removeRun } from './containers/leftovers.js';
+import { createNetwork, GATEWAY } from './containers/network.js';
 import { NodeContainer } from './containers/node-container.js';
 import { publishedPortsOf } from './containers/published-ports.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
@@ -34,6 +35,7 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
   const companions = companionsOf(system, options.systemOptions);
   const machines = tiedMachines(serverOf(system), options.nodes, companions, system.mostNodes);
   requireOrder(machines);
+  const addresses = fixedAddresses(machines, [GATEWAY]);
   const shared = ownedVolumes(machines);
   const imagesFor = (id?: NodeId) => imagesOf(engine, system, onProgress, versionsOf(options), id);
   const images = await imagesFor();
@@ -59,7 +61,8 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
     const container = (await harnessContainer(engine))?.Id;
     const owner = { ...thisProcess(), ...(container !== undefined && { container }) };
     const labels = labelsOf(run, owner, new Date());
-    const onUnexpectedExit = async (node: NodeContainer, end: UnexpectedExit) => await cluster?.reportCrash(node, end);
+    const onUnexpectedExit = async (node: NodeContainer, end: UnexpectedExit) =>
+      await cluster?.onUnexpectedExit(node, end);
     const specOf = (id: NodeId, systemOptions = options.systemOptions) =>
       nodeSpec({ ...options, systemOptions }, { id, run, images: ownImages.get(id) ?? images, labels, keys });
     const nodeSpecs = options.nodes.map((id) => specOf(id));
@@ -68,10 +71,17 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
     // Assay's own nodes have no assertions of that format.
     const onSdk = nodeTraitsOf(system).hosted ? undefined : options.onSdk;
     const volumes = new RunVolumes(engine, run, { tools, sdk: onSdk !== undefined, shared });
-    await allEnded([createNetwork(engine, run, labels), volumes.create(labels)]);
+    await allEnded([createNetwork(engine, { run, labels, addresses }, options), volumes.create(labels)]);
     const containerOf = (spec: Omit<NodeSpec, 'publishedPorts'>) => {
       const binds = volumes.of(spec.id, spec.foreign !== undefined);
-      return [spec.id, new NodeContainer(engine, { ...spec, publishedPorts, binds }, onUnexpectedExit)] as const;
+      return [
+        spec.id,
+        new NodeContainer(
+          engine,
+          { ...spec, publishedPorts, binds, address: addresses?.get(spec.id) },
+          onUnexpectedExit,
+        ),
+      ] as const;
     };
     const containers = new Map(nodeSpecs.map(containerOf));
     const companionContainers = new Map(companionSpecs.map(containerOf));
@@ -105,22 +115,6 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
     await publishedPorts.close();
     cancelRemovalAtExit();
     throw foreign?.explain(error) ?? error;
-  }
-}
-
-async function createNetwork(engine: Engine, run: string, labels: Record<string, string>): Promise<void> {
-  try {
-    await engine.ask(`create the network ${run}`, (docker) =>
-      docker.createNetwork({ Name: run, Driver: 'bridge', Labels: labels }),
-    );
-  } catch (error) {
-    if (!messageOf(error).includes('address pool')) throw error;
-    throw new AssayError(
-      'harness',
-      'The Docker engine has no free address range for another network',
-      'Remove unused networks: `assay clean`, then `docker network prune`.',
-      { cause: error },
-    );
   }
 }
 

@@ -1,14 +1,17 @@
-import { existsSync, type FSWatcher, mkdirSync, renameSync, rmSync, statSync, watch } from 'node:fs';
+import { existsSync, type FSWatcher, mkdirSync, readdirSync, renameSync, rmSync, statSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { readPart } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
-import { SDK_FILES, SDK_LIBRARY, sdkVariables } from '../assertions/sdk-files.js';
+import { mayHaveLines, SDK_FILES, SDK_LIBRARY, sdkVariables, tolerant } from '../assertions/sdk-files.js';
 import { SdkSink } from '../assertions/sdk-sink.js';
 
 const CHUNK_BYTES = 2 ** 20;
+
+/** How the new name of an SDK's file ends. */
+const MOVED = '.of-sdk';
 
 /**
  * The real files to which one execution of a node writes its assertions.
@@ -46,13 +49,19 @@ export class SdkFolder {
     this.read();
     for (const [name, { sink, offset }] of this.files) {
       sink.end(this.clock.nowUs());
-      if (offset === 0 && name !== SDK_FILES.appended) this.listener(this.clock.nowUs(), this.node, { kind: 'empty' });
+      if (offset === 0 && name.endsWith(MOVED)) this.listener(this.clock.nowUs(), this.node, { kind: 'empty' });
     }
   }
 
   /** @param changed the name of the file that has changed. Default: any may have. */
   private read(changed?: string): void {
     const moved = this.moveLocalFile();
+    const names = changed
+      ? [changed]
+      : orUndefined(() => readdirSync(this.folder, { recursive: true, encoding: 'utf8' }));
+    for (const name of names ?? [])
+      if (mayHaveLines(name) && name !== SDK_FILES.local && !this.files.has(name))
+        this.add(name, tolerant(this.listener));
     for (const [name, file] of this.files) {
       if (changed !== undefined && name !== changed && name !== moved) continue;
       const path = join(this.folder, name);
@@ -71,7 +80,7 @@ export class SdkFolder {
 
   /** Returns its new name, if it exists. */
   private moveLocalFile(): string | undefined {
-    const name = `${this.files.size}.jsonl`;
+    const name = `${this.files.size}${MOVED}`;
     try {
       renameSync(join(this.folder, SDK_FILES.local), join(this.folder, name));
     } catch {
@@ -81,8 +90,8 @@ export class SdkFolder {
     return name;
   }
 
-  private add(name: string): void {
-    this.files.set(name, { sink: new SdkSink(this.listener, this.node), offset: 0 });
+  private add(name: string, listener = this.listener): void {
+    this.files.set(name, { sink: new SdkSink(listener, this.node), offset: 0 });
   }
 }
 

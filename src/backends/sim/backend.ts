@@ -153,7 +153,13 @@ class SimCluster implements Cluster {
       ...population.facts,
     };
     const companions = this.programs?.companions ?? [];
-    options.onlooker?.onStart({ world, nodes: simNodes, companions, functions: this.functions });
+    options.onlooker?.onStart({
+      world,
+      nodes: simNodes,
+      companions,
+      addresses: population.addresses,
+      functions: this.functions,
+    });
   }
 
   status(node: NodeId): Promise<NodeStatus> {

@@ -51,8 +51,6 @@ export abstract class SimNode {
   readonly connections = new Set<Connection>();
   /** Options that differ from those of the run, from the next process on. */
   changedOptions: OptionValues = {};
-  /** Time in which a restarted or resumed process must answer. */
-  readonly servesWithinUs: Micros = 2_000_000;
   /** How its processes behave as traitors; undefined while they are honest. */
   protected plan: TraitorPlan | undefined;
   private paused = false;
@@ -113,6 +111,11 @@ export abstract class SimNode {
     this.disk.dropQueue();
     for (const connection of this.connections) connection.reset();
     this.connections.clear();
+  }
+
+  /** Time in which a restarted or resumed process must answer. */
+  get servesWithinUs(): Micros {
+    return 2_000_000;
   }
 
   /**

@@ -9,6 +9,8 @@ export interface Inside {
   readonly world: World;
   readonly nodes: ReadonlyMap<NodeId, SimNode>;
   readonly companions: readonly MachineId[];
+  /** Those of all machines, if some are fixed. */
+  readonly addresses?: ReadonlyMap<MachineId, string> | undefined;
   readonly functions: Functions | undefined;
 }
 

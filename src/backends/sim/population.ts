@@ -37,6 +37,8 @@ export interface Population {
   /** The machines that are no nodes. Default: none. */
   readonly companions?: ReadonlyMap<MachineId, SimNode>;
   readonly programs?: Programs | undefined;
+  /** Those of all machines, if some are fixed. */
+  readonly addresses?: ReadonlyMap<MachineId, string> | undefined;
   createNode(id: NodeId, random: Random): SimNode;
   /** How clients and the system's adapter reach the nodes. `direct` reaches `SimNode.handleRequest`. */
   requests(direct: SimRequests): { readonly ofClients: Requests; readonly ofHarness: Requests };

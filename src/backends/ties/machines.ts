@@ -24,10 +24,10 @@ export function tiedMachines(
   const first = nodes.includes('n0') ? 0 : 1;
   const isLacking = (id: MachineId) =>
     /^n[1-9]\d*$/.test(id) && Number(id.slice(1)) - first < mostNodes && !nodes.includes(id);
-  const tiesOf = ({ dependsOn = {}, healthCheck, volumes = [] }: Ties): Ties => ({
+  const tiesOf = ({ dependsOn = {}, volumes = [], ...others }: Ties): Ties => ({
+    ...others,
     dependsOn: Object.fromEntries(Object.entries(dependsOn).filter(([id]) => !isLacking(id))),
     volumes,
-    ...(healthCheck && { healthCheck }),
   });
   return [
     ...nodes.map((id) => {
@@ -38,7 +38,7 @@ export function tiedMachines(
   ];
 }
 
-/** Whether the machine's first start waits for another. */
-export function waitsForOthers({ dependsOn = {} }: Ties): boolean {
-  return Object.keys(dependsOn).length > 0;
+/** Whether the machine's first start waits for another, or has further steps. */
+export function needsOrder({ dependsOn = {}, postStart }: Ties): boolean {
+  return Object.keys(dependsOn).length > 0 || Boolean(postStart?.length);
 }

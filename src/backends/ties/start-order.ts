@@ -1,15 +1,17 @@
+import { START_WARNING } from '../../core/history/events.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import type { Micros } from '../../core/kernel/units.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import { runBriefly } from '../run-briefly.js';
+import type { HealthCheck } from './health-check.js';
 import type { TiedMachine } from './machines.js';
 
 const PAUSE_US = { look: 20_000, failedCheck: 250_000 } as const;
 
-/** A health check that takes longer is ended, and counts as failed. */
-const CHECK_US = 10_000_000;
+/** By default, a health check that takes longer is ended, and counts as failed. */
+const CHECK_MS = 10_000;
 
 /** What a backend does for {@link startInOrder}. */
 export interface Starter {
@@ -22,6 +24,9 @@ export interface Starter {
   start(machine: MachineId): void | Promise<void>;
   /** The code with which the machine's command has ended. Undefined if it has not. */
   exitCodeOf(machine: MachineId): number | undefined | Promise<number | undefined>;
+  /** Undefined if the machine's image has none. */
+  healthCheckOf(machine: MachineId): HealthCheck | undefined;
+  onNote(text: string): void;
   /** The end of the machine's log, with its heading. */
   lastLines(machine: MachineId): string | Promise<string>;
 }
@@ -70,6 +75,10 @@ export async function startInOrder(machines: readonly TiedMachine[], starter: St
 
 type State = NonNullable<TiedMachine['dependsOn']>[MachineId];
 
+function isInVain(error: unknown): error is AssayError {
+  return error instanceof AssayError && error.code === 'not-ready';
+}
+
 class Starts {
   private readonly reached = new Map<`${State} ${MachineId}`, Promise<void>>();
   private failure: { readonly error: unknown } | undefined;
@@ -89,22 +98,49 @@ class Starts {
     const reached =
       this.reached.get(`${state} ${id}`) ??
       this.reach(id, state).catch((error: unknown) => {
-        this.failure ??= { error };
+        if (!isInVain(error) || this.isRequired(id, state)) this.failure ??= { error };
         throw error;
       });
     this.reached.set(`${state} ${id}`, reached);
     return reached;
   }
 
+  private isRequired(id: MachineId, state: State): boolean {
+    const needsIt = ({ dependsOn, startsWithout }: TiedMachine) =>
+      dependsOn?.[id] === state && !startsWithout?.includes(id);
+    return state === 'started' || this.machines.some(needsIt);
+  }
+
   private async reach(id: MachineId, state: State): Promise<void> {
-    const { dependsOn = {}, healthCheck = [] } = this.machines.find((machine) => machine.id === id) as TiedMachine;
+    const machine = this.machines.find((each) => each.id === id) as TiedMachine;
     if (state !== 'started') {
       await this.until(id, 'started');
-      return state === 'healthy' ? this.untilHealthy(id, healthCheck) : this.untilCompleted(id);
+      return state === 'healthy' ? this.untilHealthy(machine) : this.untilCompleted(id);
     }
-    await Promise.all(Object.entries(dependsOn).map(([other, wanted]) => this.until(other, wanted)));
+    const waits = Object.entries(machine.dependsOn ?? {}).map(([other, wanted]) => {
+      const reached = this.until(other, wanted);
+      if (!machine.startsWithout?.includes(other)) return reached;
+      return reached.catch(() => {
+        this.giveUpIfFailed();
+        const lack = wanted === 'healthy' ? 'did not get healthy' : 'did not end well';
+        this.starter.onNote(
+          `${START_WARNING}${id} went on without ${other}, which it does not require, and which ${lack}`,
+        );
+      });
+    });
+    await Promise.all(waits);
     this.giveUpIfFailed();
     await this.starter.start(id);
+    for (const { command, ...how } of machine.postStart ?? []) {
+      const failure = await runBriefly(id, command, { ...this.briefly(this.starter.limitUs), ...how });
+      const what = `\`${command.join(' ')}\`, which follows the start of ${id}, ${failure}`;
+      if (failure) throw await this.inVain(id, what, 'Correct it. If it needs more time, raise --start-timeout.');
+    }
+  }
+
+  private briefly(limitUs: Micros): Parameters<typeof runBriefly>[2] {
+    const { clock, programs } = this.starter;
+    return { clock, programs, limitUs, pause: () => this.pause(PAUSE_US.look) };
   }
 
   private async untilCompleted(id: MachineId): Promise<void> {
@@ -119,9 +155,16 @@ class Starts {
     }
   }
 
-  private async untilHealthy(id: MachineId, args: readonly string[]): Promise<void> {
-    const { clock, programs, limitUs } = this.starter;
-    const check = { clock, programs, limitUs: CHECK_US, pause: () => this.pause(PAUSE_US.look) };
+  private async untilHealthy({ id, healthCheck = [], healthTimeoutMs }: TiedMachine): Promise<void> {
+    const { clock } = this.starter;
+    const found = healthCheck === 'image' ? this.starter.healthCheckOf(id) : { command: healthCheck };
+    if (!found)
+      return this.starter.onNote(
+        `${START_WARNING}nothing waited until ${id} was healthy, because its image has no health check`,
+      );
+    const { command: args, timeoutMs = CHECK_MS, patienceMs = 0 } = found;
+    const limitUs = Math.max(this.starter.limitUs, usFromMs(patienceMs));
+    const check = this.briefly(usFromMs(healthTimeoutMs ?? timeoutMs));
     for (const untilUs = clock.nowUs() + limitUs; ; await this.pause(PAUSE_US.failedCheck)) {
       const failure = await runBriefly(id, args, check);
       if (failure === undefined) return;

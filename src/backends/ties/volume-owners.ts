@@ -16,6 +16,8 @@ export interface OwnedVolume {
   /** One of `mounts`. The volume lies on that machine's disk, so that only its power failures and disk faults strike it. */
   readonly owner: Mount;
   readonly mounts: readonly Mount[];
+  /** If so, the owner has no part: no fault strikes the volume. */
+  readonly holdsNoData: boolean;
 }
 
 /**
@@ -36,7 +38,18 @@ export function ownedVolumes(machines: readonly TiedMachine[]): OwnedVolume[] {
     }
   }
   const isJob = (id: MachineId) => machines.some(({ dependsOn }) => dependsOn?.[id] === 'completed');
-  return [...mountsByName].map(([name, mounts]) => ({ name, mounts, owner: ownerOf(name, mounts, isJob) }));
+  const ownerless = machines.flatMap(({ volumes = [] }) =>
+    volumes.flatMap((each) => (each.holdsNoData ? each.name : [])),
+  );
+  return [...mountsByName].map(([name, mounts]) => {
+    const owner = ownerOf(name, mounts, isJob);
+    const holdsNoData = ownerless.includes(name);
+    if (holdsNoData && hasData(owner)) {
+      const what = `the volume ${name} has \`holdsNoData\`, but holds the \`dataFolder\` of ${owner.machine.id}`;
+      throw new AssayError('plugin', what, 'Take one of the two out.');
+    }
+    return { name, mounts, owner, holdsNoData };
+  });
 }
 
 /** Whether a path is a folder's, or lies below it. */
@@ -44,9 +57,13 @@ export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
 }
 
+function hasData({ machine: { dataFolder }, path }: Mount): boolean {
+  return Boolean(dataFolder && isWithin(dataFolder, path));
+}
+
 function ownerOf(name: string, mounts: readonly Mount[], isJob: (id: MachineId) => boolean): Mount {
   const writers = mounts.filter(({ machine, isReadOnly }) => machine.isNode && !isReadOnly);
-  const keepers = writers.filter(({ machine, path }) => machine.dataFolder && isWithin(machine.dataFolder, path));
+  const keepers = writers.filter(hasData);
   const idsOf = (some: readonly Mount[]) => [...new Set(some.map(({ machine }) => machine.id))];
   if (idsOf(keepers).length > 1) {
     throw new AssayError(

@@ -1,6 +1,7 @@
 import type { Checker, CheckResult, DoubtReason } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
+import { START_WARNING } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -111,7 +112,7 @@ class EvidenceChecker implements Checker {
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
   private readonly injectedBy = new Map<string, number>();
-  private readonly secondStarts: string[] = [];
+  private readonly startWarnings: string[] = [];
   private readonly unconfirmed: FaultEvent[] = [];
   /** Whether each confirmed fault has left the nodes, and the links between them, alone. Undefined before the first. */
   private sparesNodes: boolean | undefined;
@@ -126,6 +127,7 @@ class EvidenceChecker implements Checker {
   }
 
   observe(event: RunEvent): void {
+    if (event.kind === 'note' && event.text.startsWith(START_WARNING)) this.startWarnings.push(`${event.text}.`);
     if (this.counts.phase === 'load') this.load.toUs = event.timeUs;
     else if (event.kind === 'phase' && event.phase === 'load') this.load = { fromUs: event.timeUs, toUs: event.timeUs };
     this.counts.observe(event);
@@ -139,7 +141,7 @@ class EvidenceChecker implements Checker {
     if (hitNothing(event)) this.confirmedBy.set(nemesis, (this.confirmedBy.get(nemesis) ?? 1) - 1);
     if (phase === 'heal') return;
     if (nemesis === SECOND_START && 'nodes' in event.fault) {
-      this.secondStarts.push(
+      this.startWarnings.push(
         `${event.fault.nodes.join(', ')} did not come back under other faults, and was started again without them.`,
       );
     }
@@ -169,7 +171,7 @@ class EvidenceChecker implements Checker {
       ...this.ofTraitors(),
       ...this.missed(),
       ...(this.sparesNodes ? ['The faults struck only companions or their links, and no node.'] : []),
-      ...this.secondStarts,
+      ...this.startWarnings,
     ];
     return {
       checker: this.name,

@@ -5,6 +5,7 @@ import { enumerated, grouped } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
 import type { LoadEvidence } from '../evidence/evidence.js';
+import { OwnWorkload } from './own-workload.js';
 
 /** What became of one command, in a run or in a campaign. */
 interface CommandCount {
@@ -24,7 +25,19 @@ export class CommandCounter implements LoadEvidence {
   private readonly running = new Map<ProcessId, { readonly count: CommandCount; readonly startUs: Micros }>();
   private readonly timeline = new Timeline();
   /** What the run could not do, in sentences. */
-  readonly warnings: string[] = [];
+  readonly omissions: string[] = [];
+  private own: OwnWorkload | undefined;
+  private hasAssertions = false;
+
+  get warnings(): string[] {
+    return this.own?.warnings(this.hasAssertions) ?? this.omissions;
+  }
+
+  /** Call it after the set-up, if the machines have no commands. */
+  expectOwnWorkload(seesAnswers: boolean): OwnWorkload {
+    this.own = new OwnWorkload(seesAnswers);
+    return this.own;
+  }
 
   /** Names the commands that the machines have. */
   expect(names: readonly string[]): void {
@@ -36,6 +49,8 @@ export class CommandCounter implements LoadEvidence {
   }
 
   observe(event: RunEvent): void {
+    this.hasAssertions ||= event.kind === 'assertion';
+    this.own?.observe(event);
     if (event.kind === 'fault') this.timeline.observe(event);
     else if (!('process' in event) || event.f !== TEST_COMMAND) return;
     else if (event.kind === 'invoke') {
@@ -53,6 +68,7 @@ export class CommandCounter implements LoadEvidence {
   }
 
   doubts(hasNemeses: boolean): string[] {
+    if (this.own) return this.own.doubts();
     const all = [...this.all];
     // `eventually_` kills the drivers, and then speaks for them.
     if (!all.some(([name, { succeeded }]) => succeeded > 0 && (meetsFaults(name) || isClosing(name))))
@@ -62,7 +78,7 @@ export class CommandCounter implements LoadEvidence {
   }
 
   describe(): string {
-    return describeCommands(this.counts);
+    return this.own?.describe() ?? describeCommands(this.counts);
   }
 
   private countOf(name: string): CommandCount {

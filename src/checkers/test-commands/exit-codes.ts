@@ -84,7 +84,7 @@ export function exitCodes(): Checker {
       ...result,
       verdict: 'valid',
       ...(facts.succeeded + facts.failed === 0 && { caveat: 'not-judged' }),
-      summary,
+      summary: startsUs.size > 0 ? summary : 'No test command was run.',
     };
   }
 

@@ -3,7 +3,7 @@ import type { System } from '../../core/contracts/system.js';
 import { fileOf, isBuiltInFile } from '../../run/catalogue/plugin-files.js';
 import { describeMachines } from '../../run/compose/cluster.js';
 import { namedFiles } from '../../run/compose/named-files.js';
-import { runnableSetup } from '../../run/compose/setup.js';
+import { readSetup, runnableSetup, type Setup } from '../../run/compose/setup.js';
 import type { Session } from '../session.js';
 
 const SYSTEM = 'compose';
@@ -35,11 +35,22 @@ export function withComposeFlag(
   return named ? words : [SYSTEM, ...words];
 }
 
+interface Flags {
+  readonly compose: string;
+  readonly services?: string;
+  readonly nodes?: unknown;
+  readonly resume?: string;
+}
+
 function introduce(command: Command, session: Session): void {
-  const { compose, services } = command.opts<{ compose: string; services?: string }>();
+  const { compose, services: given, nodes, resume } = command.opts<Flags>();
   // The paths are absolute in the results, so that those replay and resume from any folder.
   const paths = namedFiles(compose, session.folder).join();
   command.setOptionValueWithSource('compose', paths, 'cli');
+  // A campaign that goes on keeps its stored choice of nodes.
+  if (resume !== undefined && given === undefined) return;
+  const services = given ?? allServers(readSetup({ compose: paths }, session.folder), nodes);
+  if (services !== given) command.setOptionValueWithSource('services', services, 'cli');
   const setup = runnableSetup({ compose: paths, services });
   const { ofShell } = setup.project.variables;
   session.note(describeMachines(setup));
@@ -50,4 +61,14 @@ function introduce(command: Command, session: Session): void {
   );
   if (process.platform !== 'linux')
     session.note('For the simulator, put them into .env beside the compose file: its container does not get them.');
+}
+
+/**
+ * The default of `--services`. Results store it, because one without it means only the cluster's services. So does a
+ * command line whose `--nodes` is their number.
+ */
+function allServers({ members, servers }: Setup, nodes: unknown): string | undefined {
+  const cluster = new Set(members.map(({ service }) => service));
+  const isSame = servers.length === cluster.size && servers.every((name) => cluster.has(name));
+  return isSame || servers.length === 0 || String(nodes) === String(members.length) ? undefined : servers.join();
 }

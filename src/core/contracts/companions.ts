@@ -8,14 +8,36 @@ export interface Volume {
   /** Where this machine has it. */
   readonly path: string;
   readonly isReadOnly?: boolean;
+  /** Whether it lies on no machine's disk. All may then write to it, and no fault strikes it. Default: false. */
+  readonly holdsNoData?: boolean;
+}
+
+/** A program that runs once, beside a machine's first start. */
+export interface PostStart {
+  readonly command: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Default: the machine's. The simulator has only one user. */
+  readonly user?: string;
 }
 
 /** What a node or a companion has to do with the other machines. */
 export interface Ties {
   /** The machines that must have started, be healthy or have ended with 0 before this one first starts. */
   readonly dependsOn?: Readonly<Record<MachineId, 'started' | 'healthy' | 'completed'>>;
-  /** A command that succeeds once the machine is healthy. */
-  readonly healthCheck?: readonly string[];
+  /** Those of `dependsOn` without which it starts all the same, with a warning. */
+  readonly startsWithout?: readonly MachineId[];
+  /** A command that succeeds once the machine is healthy, or the `HEALTHCHECK` of its image. */
+  readonly healthCheck?: readonly string[] | 'image';
+  /** A check that takes longer has failed. Default: what the image says, or 10 s. */
+  readonly healthTimeoutMs?: number;
+  /** They must end with 0 before the machine counts as started. */
+  readonly postStart?: readonly PostStart[];
+  /** Whether its command runs again if it gives up while it starts. With `always`, a node's does so also after the code 0. */
+  readonly restart?: 'on-failure' | 'always';
+  /** Whether a node's command may end as a companion's may, as long as it has never listened. The machine then idles. */
+  readonly mayBeJob?: boolean;
+  /** A fixed IPv4 address. Those of a cluster share their first two numbers. */
+  readonly address?: string;
   readonly volumes?: readonly Volume[];
 }
 

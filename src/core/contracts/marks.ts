@@ -8,6 +8,7 @@ export const MARK_REASONS = [
   'traitor',
   'node-taken-away',
   'companion-exit',
+  'restarted',
   'ended-from-outside',
   'never-ready',
   'broken-assertion',

@@ -8,6 +8,8 @@ export interface TestCommands {
   readonly machines?: readonly MachineId[];
   /** Whether some machine sends the set-up's event, for which commands and faults wait. Default: true. */
   readonly setUpEvent?: boolean;
+  /** Whether the machines may have none. Their own commands are then the workload. Default: false. */
+  readonly areOptional?: boolean;
 }
 
 /** The `f` of a command in a history. Its key is `TEMPLATE/FILE`, and its value the machine. */

@@ -167,8 +167,19 @@ export interface PhaseEvent {
 }
 
 /** Why a node's end or panic is not a crash. `backends/crashes/rule.ts` decides that. */
-export const EXCUSES = ['bad-disk', 'no-member', 'lost-connection', 'shutdown', 'traitor', 'companion-exit'] as const;
+export const EXCUSES = [
+  'bad-disk',
+  'no-member',
+  'lost-connection',
+  'shutdown',
+  'traitor',
+  'companion-exit',
+  'restarted',
+] as const;
 export type Excuse = (typeof EXCUSES)[number];
+
+/** How a note begins that tells of a wait which the start has given up. The run's evidence repeats it as a warning. */
+export const START_WARNING = 'At the start, ';
 
 /** A remark of the harness for the reader of the report: dropped operations, a node without a trace. */
 export interface NoteEvent {

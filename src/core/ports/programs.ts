@@ -9,6 +9,8 @@ export interface ProgramStart {
   readonly args: readonly string[];
   /** Variables in addition to the machine's. */
   readonly env?: Readonly<Record<string, string>> | undefined;
+  /** Default: the machine's. The simulator has only one user. */
+  readonly user?: string | undefined;
   /** Whether its stdin is empty. Its stderr may then arrive as `stdout`. Default: its stdin stays open. */
   readonly lacksInput?: boolean;
   /** It must not keep a reference to `bytes`. */

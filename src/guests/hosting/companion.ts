@@ -33,7 +33,7 @@ export class Companion extends GuestNode {
   exitCode: number | undefined;
 
   constructor(
-    surroundings: GuestWorld,
+    private readonly surroundings: GuestWorld,
     private readonly loaded: LoadedCompanion,
     random: Random,
   ) {
@@ -56,6 +56,11 @@ export class Companion extends GuestNode {
     const { command, isIdle } = this.loaded.settings;
     // A job that has ended does not run again after a kill.
     if (!command || isIdle || this.exitCode !== undefined) return;
+    this.runCommand();
+  }
+
+  private runCommand(): void {
+    this.restarts.cameUp(true);
     const lines = new LineSplitter(MOST_LINE_BYTES, (line) => this.addToLog(line));
     const spawned: Spawned = {
       args: [],
@@ -63,11 +68,25 @@ export class Companion extends GuestNode {
       onKilled: () => lines.finish(),
       onEnd: (code) => {
         lines.finish();
-        this.exitCode = code;
-        if (code !== 0) this.crashes.ended({ kind: 'exited', code }, () => {});
+        this.commandEnded(code);
       },
     };
     this.spawn(heedingLimits(this, spawned));
+  }
+
+  private commandEnded(code: number): void {
+    const { crashes, restarts, incarnation } = this;
+    const { world } = this.surroundings;
+    const finding =
+      code === 0 ? undefined : crashes.ended({ kind: 'exited', code }, () => {}, restarts.situationOf(code));
+    const pauseUs = restarts.pauseAfter(code, finding?.excuse);
+    const happen = (): void => {
+      if (incarnation !== this.incarnation) return;
+      crashes.started();
+      this.runCommand();
+    };
+    if (pauseUs === undefined) this.exitCode = code;
+    else world.at(world.nowUs + pauseUs, { happen });
   }
 }
 
@@ -83,6 +102,7 @@ function roleOf(loaded: LoadedCompanion, cluster: GuestWorld, machine: () => Gue
       return { ...launch, isIdle: true, callUs: settings.callUs ?? CALL_US };
     },
     isReady: ({ alive }) => alive,
+    tiesOf: () => settings,
     rootOf: () => source?.root,
     commandBeside: (args) => (source ? args : fromCurrentFolder(args)),
   };

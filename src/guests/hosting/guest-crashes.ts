@@ -20,7 +20,7 @@ interface Watched {
   readonly caveats: Caveats;
   situation(): Situation;
   /** The limit of the simulator that these lines tell of. `cause` is the line in which the process says why it fails. */
-  limitIn(cause: string, lastWords?: readonly string[]): Limit | undefined;
+  limitIn(cause: string, lastWords?: readonly string[], mayEnd?: boolean): Limit | undefined;
 }
 
 /** Watches the processes of one guest for ends and panics. */
@@ -71,15 +71,19 @@ export class GuestCrashes {
    * @param bury releases the process
    * @throws AssayError `unsupported` if a limit of the simulator has ended it
    */
-  ended(end: End, bury: () => void): Finding {
+  ended(end: End, bury: () => void, ofEnd: Partial<Situation> = {}): Finding {
     const { node, world, suspects } = this;
-    const situation = node.situation();
+    const situation = { ...node.situation(), ...ofEnd };
     this.forget();
     bury();
     const log = node.log.since(this.startedUs, LAST_WORDS);
     const finding = this.reports.ofEnd(log, world.nowUs, end, situation);
     const lastWords = node.log.tail(LAST_WORDS, this.startedUs);
-    const limit = node.limitIn(causeOf(finding.crash, lastWords), lastWords);
+    const limit = node.limitIn(
+      causeOf(finding.crash, lastWords),
+      lastWords,
+      finding.excuse === 'restarted' || situation.isCompanion,
+    );
     if (limit) this.meet(limit);
     this.suspects = suspects;
     this.examine();

@@ -1,15 +1,17 @@
 import { constants } from 'node:fs';
-import { isSdkNotice, sdkVariables } from '../../backends/assertions/sdk-files.js';
+import { isSdkNotice, sdkVariables, stopFaultsVariable } from '../../backends/assertions/sdk-files.js';
 import type { Situation } from '../../backends/crashes/rule.js';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
 import { type Backup, SimNode, type Stall } from '../../backends/sim/node.js';
 import type { Host } from '../../backends/sim/streams/host.js';
+import { Restarts } from '../../backends/ties/restarts.js';
 import { stepsVariable } from '../../backends/written-steps.js';
 import type { HostRequest, Respond } from '../../consensus/node/host.js';
+import type { Ties } from '../../core/contracts/companions.js';
 import type { NodeCommand } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
-import type { NodeStatus } from '../../core/history/events.js';
+import type { Excuse, NodeStatus } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
@@ -29,6 +31,7 @@ import type { GuestWorld } from './guest-world.js';
 import { limitMetBy } from './met-limit.js';
 import { neededFolders } from './needed-folders.js';
 import { Outlets } from './outlets.js';
+import { sdkToolsOf } from './sdk-tools.js';
 
 /** Time in which a guest must be ready for clients. A server may first wait for its peers. */
 export const START_US: Micros = 30_000_000;
@@ -81,9 +84,12 @@ export interface Role {
   /**
    * Checks the last log lines of an ended process for signs that it hit a limit of the simulator, and describes that
    * limit.
+   *
+   * @param mayEnd whether the node is expected to end during the start
    */
-  limitIn?(lastWords: readonly string[]): Limit | undefined;
+  limitIn?(lastWords: readonly string[], mayEnd: boolean): Limit | undefined;
   readonly checksummedFiles?: string | undefined;
+  tiesOf?(node: NodeId): Ties | undefined;
   /** Undefined if the node has no image. */
   rootOf?(node: NodeId): Root | undefined;
   /** The command line with which a further program starts. It throws if none can. Default: its words. */
@@ -97,7 +103,7 @@ export class GuestNode extends SimNode {
   readonly calls = new Map<number, readonly [count: number, hash: number]>();
   readonly caveats = new Caveats();
   readonly crashes: GuestCrashes;
-  override readonly servesWithinUs = START_US;
+  readonly restarts: Restarts;
   /** Whether it has ever been asked to leave its cluster. */
   hasLeft = false;
   outlets: Outlets | undefined;
@@ -120,6 +126,14 @@ export class GuestNode extends SimNode {
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
+    this.restarts = new Restarts(role.tiesOf?.(id) ?? {}, {
+      ...cluster.options,
+      clock: { nowUs: () => cluster.world.nowUs },
+    });
+  }
+
+  override get servesWithinUs(): Micros {
+    return this.restarts.isTrying ? Number.POSITIVE_INFINITY : START_US;
   }
 
   get alive(): boolean {
@@ -136,7 +150,8 @@ export class GuestNode extends SimNode {
     return this.role.read === undefined;
   }
 
-  boot(): void {
+  /** @param pauseUs the time before its program runs */
+  boot(pauseUs: Micros = 0): void {
     if (this.process) return;
     const { id, role, host } = this;
     const { world, tcp, options } = this.cluster;
@@ -151,6 +166,7 @@ export class GuestNode extends SimNode {
     this.incarnation++;
     this.program = launch.program;
     this.crashes.started();
+    this.restarts.started();
     // Damage that one process has read may stop the next one too.
     this.disk.wasFaultMet &&= this.disk.isDamaged;
     host.hasPower = true;
@@ -163,17 +179,21 @@ export class GuestNode extends SimNode {
       stderr: new LineSplitter(MOST_LINE_BYTES, toLog),
     };
     this.outputs = outputs;
-    this.outlets = new Outlets(this.cluster, this, this.wallUs(), launch.program);
+    this.outlets = new Outlets(this.cluster, this, this.wallUs());
     this.process = new GuestProcess({
       ...launch,
       mount,
+      pauseUs,
+      ...(this.restarts.exitCodeOfJob !== undefined && { isIdle: true }),
+      tools: sdkToolsOf(id, launch.program, options),
       env: {
         ...(options.holdsThreads && SECOND_PROCESSOR),
         ...launch.env,
         ...stepsVariable(options.system),
+        ...stopFaultsVariable(options),
         ...sdkVariables(options.onSdk, id, launch.adaptersEnv ?? launch.env),
       },
-      outlets: this.outlets.all,
+      outlets: this.outlets,
       world,
       tcp,
       host,
@@ -194,7 +214,10 @@ export class GuestNode extends SimNode {
           throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
         }
       },
-      onDiskStep: (step, path) => options.onDiskStep?.(world.nowUs, id, step, path),
+      onDiskStep: (step, path) => {
+        this.outlets?.onDiskStep(step, path);
+        options.onDiskStep?.(world.nowUs, id, step, path);
+      },
       onCalls: (...calls) => this.calls.set(this.incarnation, calls),
       onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),
       onEnd: (ending) => this.ended(ending),
@@ -258,12 +281,13 @@ export class GuestNode extends SimNode {
       sinceFailedCallUs: hit && this.cluster.world.nowUs - hit.timeUs,
       member: this.member,
       hasAnswered: this.hasServed,
+      ...(this.restarts.mayBeJob && { isCompanion: true, hasAnswered: true }),
     };
   }
 
-  limitIn(cause: string, lastWords?: readonly string[]): Limit | undefined {
+  limitIn(cause: string, lastWords?: readonly string[], mayEnd = false): Limit | undefined {
     const limit =
-      (lastWords && this.role.limitIn?.(lastWords)) ?? this.program?.limitIn?.(cause, this.caveats.ofProcess);
+      (lastWords && this.role.limitIn?.(lastWords, mayEnd)) ?? this.program?.limitIn?.(cause, this.caveats.ofProcess);
     return limit && this.heedingVolumes(limit);
   }
 
@@ -365,7 +389,18 @@ export class GuestNode extends SimNode {
     const hasMetError = this.situation().sinceFailedCallUs !== undefined;
     this.outputs?.stdout.finish();
     this.outputs?.stderr.finish();
-    const { excuse } = this.crashes.ended(ending, () => this.kill());
+    const code = ending.kind === 'exited' ? ending.code : undefined;
+    let excuse: Excuse | undefined;
+    if (this.restarts.isDone(code)) this.kill();
+    else ({ excuse } = this.crashes.ended(ending, () => this.kill(), this.restarts.situationOf(code)));
     if (failingCall && hasMetError && excuse === 'bad-disk') failingCall.hasStoppedNode = true;
+    const pauseUs = this.restarts.pauseAfter(code, excuse);
+    if (pauseUs === undefined) return;
+    if (excuse !== 'restarted') {
+      // A job does not run again, so a power failure must not take what it has written.
+      this.disk.system.syncAll(this.cluster.world.nowUs);
+      this.cluster.volumes?.jobHasEnded(this);
+    }
+    this.boot(pauseUs);
   }
 }

@@ -1,4 +1,4 @@
-import { type DiskStep, type Outlet, ProcessFiles } from '../../backends/sim/files/process-files.js';
+import { type DiskStep, type OutletFinder, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { ProcessTime } from '../../backends/sim/process-time.js';
 import type { Host } from '../../backends/sim/streams/host.js';
@@ -49,6 +49,8 @@ export interface ProcessContext extends Equipment {
   readonly isThrifty: boolean;
   readonly skipsIdleWakeups: boolean;
   readonly pinsHost: boolean;
+  /** The time before its first turn. Default: 0. */
+  readonly pauseUs?: Micros;
   /** Default: none. */
   readonly freeLogs?: Kernel['freeLogs'];
   readonly program: GuestProgram;
@@ -59,7 +61,7 @@ export interface ProcessContext extends Equipment {
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
   readonly onDiskStep: (step: DiskStep, path: string) => void;
   /** The files to which the process writes its protocol steps and its assertions. */
-  readonly outlets?: readonly Outlet[] | undefined;
+  readonly outlets?: OutletFinder | undefined;
   /** Present if the machine has volumes. */
   readonly mount?: ((time: ProcessTime, wallUs: () => Micros) => Kernel['mounts']) | undefined;
   readonly onCalls: Kernel['countCalls'];
@@ -86,6 +88,7 @@ export class GuestProcess implements Machine {
   private readonly wallAheadUs: Micros;
   /** Undefined before the first turn, and after a kill. */
   guest: Guest | undefined;
+  private readonly startsAtUs: Micros;
   private hasEnded = false;
   private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
   /** What the next turn does to spawned programs. */
@@ -131,6 +134,7 @@ export class GuestProcess implements Machine {
       skipsIdleWakeups: context.skipsIdleWakeups,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,
+      tools: context.tools,
       callUs: context.callUs,
       neededFolders: context.neededFolders,
       freeLogs,
@@ -142,6 +146,8 @@ export class GuestProcess implements Machine {
       showCall: onCall && ((text) => onCall(time.reachedUs, text)),
     };
     time.wake();
+    this.startsAtUs = world.nowUs + (context.pauseUs ?? 0);
+    if (context.pauseUs) world.at(this.startsAtUs, { happen: () => time.wake() });
   }
 
   nowUs(): Micros {
@@ -258,7 +264,7 @@ export class GuestProcess implements Machine {
   }
 
   private turn(): void {
-    if (this.hasEnded) return;
+    if (this.hasEnded || this.context.world.nowUs < this.startsAtUs) return;
     this.outputBytes = 0;
     this.time.spend(this.turnUs);
     if (!this.guest) {

@@ -53,8 +53,13 @@ export class Guests implements Population {
     private readonly ties?: SimTies,
   ) {
     const { world, network, options } = surroundings;
-    const tcp = new Tcp(world, network, options.nodes, options.random.fork('tcp'), (link, bytes) =>
-      options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
+    const tcp = new Tcp(
+      world,
+      network,
+      options.nodes,
+      options.random.fork('tcp'),
+      (link, bytes) => options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
+      ties?.addresses,
     );
     tcp.onAnswer = options.onAnswer;
     this.resets = tcp.resets;
@@ -91,6 +96,10 @@ export class Guests implements Population {
   requests({ late }: SimRequests): ReturnType<Population['requests']> {
     const { requests } = this.role;
     return { ofHarness: requests, ofClients: lateClients(requests, late, this.surroundings.clock) };
+  }
+
+  get addresses(): Population['addresses'] {
+    return this.ties?.addresses;
   }
 
   get startsInOrder(): boolean {

@@ -1,17 +1,16 @@
-import { lstatSync } from 'node:fs';
-import { join } from 'node:path';
-import { SDK_FILES, SDK_FOLDER, SDK_LIBRARY } from '../../backends/assertions/sdk-files.js';
+import type { SdkListener } from '../../backends/assertions/messages.js';
+import { mayHaveLines, SDK_FILES, SDK_FOLDER, tolerant } from '../../backends/assertions/sdk-files.js';
 import { SdkSink } from '../../backends/assertions/sdk-sink.js';
 import type { File } from '../../backends/sim/files/file.js';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
-import type { Outlet } from '../../backends/sim/files/process-files.js';
+import type { Inode } from '../../backends/sim/files/names.js';
+import type { DiskStep, Outlet, OutletFinder } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { stepsSink } from '../../backends/written-steps.js';
 import { STEPS_FILE } from '../../core/history/written-steps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
 import { SystemError } from '../../core/ports/system-error.js';
-import type { GuestProgram } from '../guest.js';
 import type { GuestWorld } from './guest-world.js';
 
 interface OpenOutlet extends Outlet {
@@ -22,21 +21,24 @@ interface OpenOutlet extends Outlet {
 }
 
 /** The files through which one start of a machine reports its steps and its assertions. */
-export class Outlets {
-  readonly all: OpenOutlet[] = [];
+export class Outlets implements OutletFinder {
+  private readonly all: OpenOutlet[] = [];
   private readonly system: FileSystem;
   /** How much of each stray file has been collected. */
   private readonly collected = new Map<File, number>();
   private isClosed = false;
+  private readonly world: GuestWorld['world'];
+  /** Absent if the run does not listen. It makes a sink for a file that a program has named. */
+  private readonly newSink?: () => SdkSink;
 
   constructor(
     { steps, world, options: { onSdk } }: Pick<GuestWorld, 'steps' | 'world' | 'options'>,
     node: Pick<SimNode, 'id' | 'disk'> & { situation(): DiskTrouble },
     wallUs: Micros,
-    { root }: GuestProgram,
   ) {
     const { id, disk } = node;
     this.system = disk.system;
+    this.world = world;
     const emptyFile = (path: string) => this.system.putFile(path, new Uint8Array(), wallUs);
     if (steps) {
       const sink = stepsSink(steps, id);
@@ -48,21 +50,29 @@ export class Outlets {
       });
     }
     if (!onSdk) return;
+    const listener: SdkListener = (timeUs, _, message) => onSdk(timeUs, id, message, node.situation());
+    this.newSink = () => new SdkSink(tolerant(listener), id);
     for (const name of Object.values(SDK_FILES)) {
       const path = `${SDK_FOLDER}/${name}`;
-      const sink = new SdkSink((timeUs, _, message) => onSdk(timeUs, id, message, node.situation()), id);
       const earlier = this.fileAt(path);
-      this.all.push({
-        path,
-        file: earlier?.current.size === 0 ? earlier : emptyFile(path),
-        offDisk: { size: 0, isUnbuffered: name === SDK_FILES.local },
-        onWrite: (bytes, offset) => sink.write(bytes, world.nowUs, offset),
-        onStray: (stray) => sink.write(stray, world.nowUs),
-        end: () => sink.end(world.nowUs),
-      });
+      this.add(path, earlier?.current.size === 0 ? earlier : emptyFile(path), new SdkSink(listener, id));
     }
-    if (root !== undefined && lstatSync(join(root, SDK_LIBRARY), { throwIfNoEntry: false }))
-      onSdk(world.nowUs, id, { kind: 'has-library', isOfHost: root === '/' });
+  }
+
+  /** An empty file of JSON in the folder for assertions becomes an outlet when it is opened. */
+  outletOf(inode: Inode, path: string): Outlet | undefined {
+    const known = this.all.find(({ file }) => file === inode);
+    if (known || !this.newSink || !isForLines(path) || inode.kind !== 'file') return known;
+    return inode.current.size === 0 ? this.add(path, inode, this.newSink()) : undefined;
+  }
+
+  /** Reads a file of that folder which is no outlet, because it was written under another name. */
+  onDiskStep(step: DiskStep, path: string): void {
+    const file = isForLines(path) && this.fileAt(path);
+    if (!file || !this.newSink) return;
+    if (step === 'truncate') this.collected.delete(file);
+    if (!this.all.some((outlet) => outlet.path === path)) this.add(path, file, this.newSink());
+    this.collectStrays();
   }
 
   /** Call it when the history ends. The outlets stay open, because the processes go on through the last phase. */
@@ -83,6 +93,20 @@ export class Outlets {
     for (const outlet of this.all) outlet.end?.();
   }
 
+  private add(path: string, file: File, sink: SdkSink): Outlet {
+    const { world } = this;
+    const outlet: OpenOutlet = {
+      path,
+      file,
+      offDisk: { size: file.current.size, isUnbuffered: path.endsWith(`/${SDK_FILES.local}`) },
+      onWrite: (bytes, offset) => sink.write(bytes, world.nowUs, offset),
+      onStray: (stray) => sink.write(stray, world.nowUs),
+      end: () => sink.end(world.nowUs),
+    };
+    this.all.push(outlet);
+    return outlet;
+  }
+
   private fileAt(path: string): File | undefined {
     try {
       const inode = this.system.find(path);
@@ -92,4 +116,8 @@ export class Outlets {
       throw error;
     }
   }
+}
+
+function isForLines(path: string): boolean {
+  return path.startsWith(`${SDK_FOLDER}/`) && mayHaveLines(path);
 }

@@ -1,6 +1,6 @@
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { Population, Surroundings } from '../../backends/sim/population.js';
-import { tiedMachines, waitsForOthers } from '../../backends/ties/machines.js';
+import { needsOrder, tiedMachines } from '../../backends/ties/machines.js';
 import { versionsOf } from '../../backends/upgrades.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -27,7 +27,7 @@ export async function loadGuests(options: ClusterOptions): Promise<(surroundings
   return (surroundings) => new Guests(surroundings, facts, roleIn, companions, tiesIn?.(surroundings));
 }
 
-/** Undefined if no machine waits for another or has a volume. */
+/** Undefined if no machine needs an order, or has a fixed address or a volume. */
 async function loadTies({
   system,
   systemOptions,
@@ -35,7 +35,7 @@ async function loadTies({
 }: Wanted): Promise<((surroundings: Surroundings) => SimTies) | undefined> {
   const { guest, image } = nodeTraitsOf(system);
   const tied = tiedMachines(guest ?? image ?? {}, nodes, companionsOf(system, systemOptions), system.mostNodes);
-  if (!tied.some((machine) => waitsForOthers(machine) || machine.volumes?.length)) return undefined;
+  if (!tied.some((machine) => needsOrder(machine) || machine.address || machine.volumes?.length)) return undefined;
   const ties = await import('./ties.js');
   return (surroundings) => new ties.SimTies(tied, surroundings);
 }

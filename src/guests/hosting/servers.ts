@@ -3,7 +3,9 @@ import { AfterStarts } from '../../backends/after-starts.js';
 import { hasName } from '../../backends/docker/containers/data-files.js';
 import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
+import { PORTLESS_US } from '../../backends/ties/restarts.js';
 import { within } from '../../backends/within.js';
+import type { Ties } from '../../core/contracts/companions.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';
 import type { Executed } from '../../core/contracts/system-groups.js';
@@ -21,9 +23,6 @@ import { ClientsProcess } from '../clients/clients-process.js';
 import type { GuestNode, Launch } from './guest-node.js';
 import type { GuestRole, RoleContext } from './guest-role.js';
 import { StartUp } from './start-up.js';
-
-/** A node that ends sooner than this, without having listened, was started wrongly. */
-const PORTLESS_US = usFromMs(2000);
 
 /** No process runs further ahead of the simulator than this. */
 const SETTLE_US = 2000;
@@ -66,6 +65,12 @@ export abstract class Servers implements GuestRole {
 
   started(id: NodeId): void {
     this.afterStarts.started(id);
+    // It may give up again, so it must stay for a while again.
+    if (this.tiesOf(id)?.restart && Number.isFinite(this.portlessFromUs.get(id))) this.portlessFromUs.delete(id);
+  }
+
+  tiesOf(id: NodeId): Ties | undefined {
+    return this.settings.perNode?.[originalOf(id)];
   }
 
   isReady({ id }: GuestNode): boolean {
@@ -151,6 +156,13 @@ export abstract class Servers implements GuestRole {
   }
 
   protected listens(id: NodeId): boolean {
+    const { restarts, host } = this.node(id);
+    const isUp = this.looksUp(id);
+    if (isUp) restarts.cameUp(host.listeners.size > 0);
+    return isUp;
+  }
+
+  private looksUp(id: NodeId): boolean {
     const { host, alive } = this.node(id);
     const { clientPort } = forNode(this.settings, originalOf(id));
     if (clientPort !== ANY_PORT) return host.listeners.has(clientPort);

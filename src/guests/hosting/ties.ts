@@ -1,5 +1,7 @@
 import type { Surroundings } from '../../backends/sim/population.js';
-import { type TiedMachine, waitsForOthers } from '../../backends/ties/machines.js';
+import { CLIENTS } from '../../backends/sim/streams/host.js';
+import { fixedAddresses } from '../../backends/ties/addresses.js';
+import { needsOrder, type TiedMachine } from '../../backends/ties/machines.js';
 import { requireOrder, startInOrder } from '../../backends/ties/start-order.js';
 import { ownedVolumes } from '../../backends/ties/volume-owners.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -22,6 +24,8 @@ export class SimTies {
   readonly volumes: Volumes;
   /** Whether {@link start} starts all machines. */
   readonly isOrdered: boolean;
+  /** Undefined if no machine has a fixed one. */
+  readonly addresses: ReadonlyMap<MachineId, string> | undefined;
 
   /** @throws AssayError if the ties contradict each other, or cannot be simulated */
   constructor(
@@ -31,7 +35,8 @@ export class SimTies {
     requireOrder(tied);
     refuseSandboxes(tied, surroundings);
     this.volumes = new Volumes(tied, surroundings);
-    this.isOrdered = tied.some(waitsForOthers);
+    this.isOrdered = tied.some(needsOrder);
+    this.addresses = fixedAddresses(tied, [CLIENTS]);
   }
 
   /** @throws AssayError `not-ready` if a machine waits in vain */
@@ -48,10 +53,12 @@ export class SimTies {
       },
       exitCodeOf: (id) => {
         const machine = machineOf(id);
-        if (!(machine instanceof Companion)) return machine.alive ? undefined : 1;
+        if (!(machine instanceof Companion)) return machine.alive ? machine.restarts.exitCodeOfJob : 1;
         if (machine.exitCode !== undefined) this.volumes.jobHasEnded(machine);
         return machine.exitCode;
       },
+      healthCheckOf: (id) => machineOf(id).role.rootOf?.(id)?.healthCheck,
+      onNote: options.onNote,
       lastLines: (id) => lastLines(machineOf(id)),
     });
   }

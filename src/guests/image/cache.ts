@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { HealthCheck } from '../../backends/ties/health-check.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
@@ -17,6 +18,7 @@ export interface ImageSettings {
   readonly user: string;
   readonly workingFolder: string;
   readonly volumes: readonly string[];
+  readonly healthCheck?: HealthCheck | undefined;
   /** The folders in which an ordinary user may write. */
   readonly openFolders: readonly string[];
   /** The files that such a user may change. */
@@ -83,6 +85,19 @@ export async function cacheImage(
     rmSync(draft, { recursive: true, force: true });
   }
   return cachedImage(digest) as CachedImage;
+}
+
+/** The cached image, if any. One that an older release has unpacked gets its health check, for runs without an engine. */
+export function updatedImage({
+  digest,
+  healthCheck,
+}: Pick<ImageSettings, 'digest' | 'healthCheck'>): CachedImage | undefined {
+  const image = cachedImage(digest);
+  if (!image || image.healthCheck || !healthCheck) return image;
+  const draft = join(folderOf(digest), randomUUID());
+  writeFileSync(draft, JSON.stringify({ ...image, root: undefined, healthCheck }));
+  renameSync(draft, join(folderOf(digest), SETTINGS));
+  return cachedImage(digest);
 }
 
 /** Records which image the engine built from a description, for later runs without an engine. */

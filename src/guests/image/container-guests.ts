@@ -33,18 +33,18 @@ export class ContainerGuests extends Servers {
     const source = this.roots.get(id) as NonNullable<ReturnType<Roots['get']>>;
     const command = container.command({ id, nodes: context.options.nodes, options });
     // Outside `perNode`, a field of that name is the adapter's own.
-    const volumes = container.perNode?.[id]?.volumes ?? [];
-    return launchOfImage(this.node(machine), source, command, { ...forNode(container, id), volumes });
+    const { volumes = [], postStart = [] } = this.tiesOf(id) ?? {};
+    return launchOfImage(this.node(machine), source, command, { ...forNode(container, id), volumes, postStart });
   }
 
   rootOf(id: NodeId): Root | undefined {
     return this.roots.get(originalOf(id))?.root;
   }
 
-  limitIn(lastWords: readonly string[]): Limit | undefined {
+  limitIn(lastWords: readonly string[], mayEnd: boolean): Limit | undefined {
     const line = lastWords.slice(-LAST_WORDS).findLast((each) => READ_ONLY.pattern.test(each));
     if (line !== undefined) return { ...READ_ONLY, what: `${READ_ONLY.what}:\n${line}` };
-    if (this.isUp) return undefined;
+    if (this.isUp || mayEnd) return undefined;
     // Treat any exit before the cluster is up as a limit of the simulator, not as a crash. Whatever the log says, the
     // cause may be a difference between the simulator and a container.
     const panic = findPanics(lastWords).at(-1);

@@ -2,6 +2,7 @@ import { thisArchitecture } from '../../backends/architecture.js';
 import { wayToPlatform } from '../../backends/docker/containers/image-platform.js';
 import { serverImageOf } from '../../backends/docker/containers/images.js';
 import type { Engine } from '../../backends/docker/engine/engine.js';
+import { healthCheckIn } from '../../backends/ties/health-check.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { ImageSettings } from './cache.js';
@@ -41,5 +42,6 @@ export async function describeImage(
     user: Config.User ?? '',
     workingFolder: Config.WorkingDir || '/',
     volumes: Object.keys(Config.Volumes ?? {}).sort(),
+    healthCheck: healthCheckIn(Config),
   };
 }

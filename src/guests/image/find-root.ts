@@ -10,7 +10,7 @@ import { hostFacts } from '../linux/host.js';
 import { describeProcessor } from '../linux/load.js';
 import { NativeProcess } from '../linux/process.js';
 import { workingSupervisor } from '../linux/supervisor.js';
-import { type CachedImage, cachedImage, cacheImage, markUsed, remember, rememberedImage } from './cache.js';
+import { type CachedImage, cacheImage, markUsed, remember, rememberedImage, updatedImage } from './cache.js';
 import { descriptionOf, stampOf } from './description.js';
 import { describeImage } from './engine-image.js';
 import { handedOver } from './hand-over.js';
@@ -110,7 +110,7 @@ async function sourceOf(wanted: Wanted): Promise<CachedImage | StandIn> {
 async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted): Promise<CachedImage> {
   const described = await describeImage(engine, system, image, onProgress);
   return (
-    cachedImage(described.digest) ??
+    updatedImage(described) ??
     (await cacheImage(described.digest, async (root) => {
       onProgress(`unpacking the image ${described.name}`);
       return { ...described, ...(await exportImage(engine, described.digest, (archive) => unpack(archive, root))) };

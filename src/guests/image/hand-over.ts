@@ -18,7 +18,7 @@ import { Engine } from '../../backends/docker/engine/engine.js';
 import type { WantedImages } from '../../backends/needs-container.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type CachedImage, cachedImage, cacheImage } from './cache.js';
+import { type CachedImage, cachedImage, cacheImage, updatedImage } from './cache.js';
 import { type Described, describeImage } from './engine-image.js';
 import { unpack } from './unpack.js';
 
@@ -68,7 +68,7 @@ function sharedWithEngine(): string {
 export async function receiveImage(folder: string): Promise<boolean> {
   const described = JSON.parse(readFileSync(join(folder, SETTINGS), 'utf8')) as Described;
   const archive = join(folder, ARCHIVE);
-  if (cachedImage(described.digest)) return true;
+  if (updatedImage(described)) return true;
   if (!existsSync(archive)) return false;
   await cacheImage(described.digest, async (root) => ({
     ...described,

@@ -12,16 +12,18 @@ export function launchOfImage(
   { disk, clock, incarnation, isDiskNew }: GuestNode,
   { image, root }: { readonly image: ServerImage; readonly root: Root },
   { command, env, envFile, files = {}, modes, beside = {} }: NodeCommand,
-  { dataFolder, hostNames, volumes }: Pick<OwnOfNode, 'dataFolder' | 'hostNames' | 'volumes'>,
+  { dataFolder, hostNames, volumes, postStart }: Pick<OwnOfNode, 'dataFolder' | 'hostNames' | 'volumes' | 'postStart'>,
 ): Launch {
   const workingFolder = ('name' in image && image.workingFolder) || root.workingFolder;
   if (isDiskNew) {
     // Called only for its check: it throws if a path is not absolute.
     firstFiles({ files });
+    // The simulator has only one user, so it needs root's folders if any program is root's.
+    const user = postStart?.find((each) => /^(root|0)(:|$)/.test(each.user ?? ''))?.user;
     furnish(
       disk.system,
       root,
-      { image, dataFolder, volumes, workingFolder, files, modes },
+      { image, user, dataFolder, volumes, workingFolder, files, modes },
       Math.round(1000 * clock.wallMs()),
     );
   }

@@ -39,6 +39,8 @@ export function commandLineOf(root: Root, image: ServerImage, command: readonly 
 
 interface Furniture {
   readonly image: ServerImage;
+  /** Default: that of the image. */
+  readonly user?: string | undefined;
   readonly dataFolder: string | undefined;
   readonly volumes?: Ties['volumes'];
   readonly workingFolder: string;
@@ -52,7 +54,7 @@ interface Furniture {
  */
 export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowUs: Micros): void {
   const { image, dataFolder, volumes = [], workingFolder, files, modes } = furniture;
-  const writable = writableIn(root, ('name' in image && image.user) || root.user, 'name' in image);
+  const writable = writableIn(root, furniture.user || ('name' in image && image.user) || root.user, 'name' in image);
   // Do not overwrite existing files: a member that rejoins the cluster has already been given some.
   const there = new Set(disk.files().map(([path]) => path));
   const put = (path: string, content: Uint8Array, mode: number) => {

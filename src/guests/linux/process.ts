@@ -20,6 +20,7 @@ import { refusalOf } from './refusals.js';
 import { controlInterface } from './sockets/interfaces.js';
 import { Sockets } from './sockets/sockets.js';
 import { Supervisor } from './supervisor.js';
+import { withTools } from './tools.js';
 import { type Answer, type Order, REPORTS, type Report, type ReportAbout } from './wire/messages.js';
 import { bytesOfText } from './wire/texts.js';
 
@@ -77,6 +78,7 @@ export class NativeProcess implements Guest {
     const { kernel } = machine;
     invariant(kernel, () => "a Linux program runs only on the simulator's thread");
     const { streams, boot } = kernel;
+    this.launch = withTools(launch, kernel.tools);
     boot.clockAheadUs ??= machine.nowUs() - UPTIME_US;
     this.aheadUs = boot.clockAheadUs;
     this.kernel = kernel;
@@ -87,7 +89,7 @@ export class NativeProcess implements Guest {
     this.mirror = new Mirror(kernel, wire);
     const wallUs = () => this.nowUs + this.wallOffsetUs + Math.max(0, -streams.time.aheadUs);
     this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
-    this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, launch, wire);
+    this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, this.launch, wire);
     this.start();
   }
 

@@ -35,7 +35,7 @@ export class SharedVolume {
   readonly watchers = new Set<ProcessTime>();
   /** Its files until they move onto the keeper's disk. They then stay as they were, for a keeper that returns empty. */
   private readonly staging: SimDisk;
-  /** The mount on whose disk the files lie once that machine has started. Undefined if several companions may write. */
+  /** The mount on whose disk the files lie once that machine has started. Undefined if several machines may write. */
   private readonly keeper: Mount | undefined;
   private kept: Kept | undefined;
   private readonly originals = new WeakMap<Inode, Inode>();
@@ -52,10 +52,10 @@ export class SharedVolume {
     random: Random,
     private readonly onNote: (text: string) => void,
   ) {
-    const { name, owner, mounts } = volume;
+    const { name, owner, mounts, holdsNoData } = volume;
     this.name = name;
     this.staging = new SimDisk(world, random);
-    this.keeper = owner.machine.isNode || mounts.length === 1 ? owner : undefined;
+    this.keeper = !holdsNoData && (owner.machine.isNode || mounts.length === 1) ? owner : undefined;
   }
 
   get mounts(): readonly Mount[] {
@@ -123,7 +123,7 @@ export class SharedVolume {
 
   /** For a machine other than the keeper. */
   mayChange({ machine }: Mount, isOnlySync: boolean): boolean {
-    return !this.kept && (isOnlySync || !machine.isNode);
+    return !this.kept && (isOnlySync || !machine.isNode || this.volume.holdsNoData);
   }
 
   /** For `sync(2)` on a machine other than the keeper. */
@@ -133,7 +133,7 @@ export class SharedVolume {
 
   /** Call it when a machine has lost power. A keeper's own disk has the volume. */
   losePower(id: MachineId, damage: readonly PowerDamage[]): void {
-    if (!this.keeper && id === this.volume.owner.machine.id)
+    if (!this.keeper && !this.volume.holdsNoData && id === this.volume.owner.machine.id)
       this.staging.system.losePower(damage, this.staging.random, this.world.nowUs);
   }
 
@@ -143,7 +143,7 @@ export class SharedVolume {
     if (machine.isNode) {
       return {
         what: `${what}, which lies on the disk of ${owner}, so that the power failures of ${machine.id} could not strike it`,
-        wayOut: `If only ${machine.id} writes there, make the volume read-only in the other nodes. Otherwise give each node a volume of its own.`,
+        wayOut: `If only ${machine.id} writes there, make the volume read-only in the other nodes. Otherwise give each node a volume of its own. If no fault need strike it, give it \`holdsNoData\`.`,
       };
     }
     return {

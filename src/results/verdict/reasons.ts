@@ -56,6 +56,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   traitor: { effect: 'excused', because: 'the node was a traitor' },
   'node-taken-away': { effect: 'excused', because: "a fault was killing or removing the command's node" },
   'companion-exit': { effect: 'unproven', because: 'a companion may give up without a bug' },
+  restarted: { effect: 'excused', because: 'the command gave up during its start, and has a policy to restart' },
   'ended-from-outside': { effect: 'doubted', because: 'the node lacked memory or space, or was killed from outside' },
   'never-ready': { effect: 'doubted', because: 'the node never answered, so its command may be wrong' },
   'broken-assertion': { effect: 'consequence', because: 'a broken assertion made the program stop' },

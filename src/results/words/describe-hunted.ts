@@ -1,4 +1,5 @@
 import { describeCommands } from '../../checkers/test-commands/command-counts.js';
+import { OWN_WORKLOAD } from '../../checkers/test-commands/own-workload.js';
 import { isClosing } from '../../core/contracts/test-commands.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
@@ -14,9 +15,10 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
     .sort(([left, many], [right, more]) => more - many || left.localeCompare(right));
   const total = kinds.reduce((sum, [, faults]) => sum + faults, 0);
   const byKind = kinds.map(([kind, faults]) => `${grouped(faults)} ${kind}`).join(', ');
+  const isOwn = commands && Object.keys(commands.counts).length === 0;
   const parts = [
     ...(search.episodes ? [count(search.episodes, 'episode')] : []),
-    count(search.operations, commands ? 'test command' : 'operation'),
+    isOwn ? OWN_WORKLOAD : count(search.operations, commands ? 'test command' : 'operation'),
     total > 0 ? `${count(total, 'confirmed fault')} (${byKind})` : 'no fault',
   ];
   return [
@@ -25,14 +27,20 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
       ? [`Nodes were spared ${count(search.spared, 'time')}, because their runs had as many faulty nodes as they may.`]
       : []),
     ...(classics ? [describeClassics(classics)] : []),
-    ...(commands ? describeRun(commands) : []),
+    ...(commands && !isOwn ? describeRun(commands) : []),
   ];
 }
 
 function describeRun({ counts, closed }: NonNullable<HuntState['commands']>): string[] {
   const hasClosing = Object.keys(counts).some(isClosing);
+  const gaps = Object.entries(counts).flatMap(([name, { succeeded }]) => (succeeded === 0 ? name : []));
   return [
     `Commands: ${describeCommands(counts)}.`,
+    ...(gaps.length > 0
+      ? [
+          `Gap: ${enumerated(gaps)} never exited with 0, so what ${gaps.length > 1 ? 'they check' : 'it checks'} is untested.`,
+        ]
+      : []),
     ...(hasClosing ? [`${count(closed, 'run')} reached an eventually_ or a finally_.`] : []),
   ];
 }

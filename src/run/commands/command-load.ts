@@ -21,7 +21,6 @@ interface LoadContext {
   readonly places: number;
   readonly record: (event: OperationEvent) => void;
   readonly onLine: (command: Command, line: string) => void;
-  readonly envOf: (machine: MachineId) => Readonly<Record<string, string>>;
 }
 
 interface Running {
@@ -63,7 +62,7 @@ export class CommandLoad {
 
   /** There must be {@link room}. */
   start(command: Command): void {
-    const { programs, onLine, envOf } = this.context;
+    const { programs, onLine } = this.context;
     const busy = [...this.running].map(({ process }) => process);
     const process = this.processes.find((each) => !busy.includes(each)) as number;
     const running: Running = { command, process, output: new Output((line) => onLine(command, line)) };
@@ -71,7 +70,6 @@ export class CommandLoad {
     this.record(running, 'invoke');
     running.program = programs.start(command.machine, {
       args: [command.path],
-      env: envOf(command.machine),
       lacksInput: true,
       onOutput: (to, bytes) => running.output.add(to, bytes),
       onEnd: (end) => this.onEnd(running, end),

@@ -1,3 +1,4 @@
+import { STOP_FAULTS } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
@@ -9,6 +10,7 @@ import { Aim } from '../faults/aim.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import type { Observers } from '../features/features.js';
+import { predatesSdkTools } from '../record/corrections.js';
 import type { RunContext } from '../run-context.js';
 import { StoppingClock } from '../stopping-clock.js';
 import { type Phases, Testbed } from '../testbed.js';
@@ -17,11 +19,13 @@ import { CommandLoad, harmsCommands, POLL_US } from './command-load.js';
 import { CommandLog } from './command-log.js';
 import { Drivers } from './drivers.js';
 import { FaultPeriods } from './fault-periods.js';
+import { FormerInstalls } from './former-installs.js';
 import { drawScript, listedScript, type Script } from './script.js';
 import { untilSetUp } from './set-up.js';
-import { StopFaults } from './stop-faults.js';
-import { findCommands, programsOf } from './templates.js';
+import { findCommands, programsOf, settingsOf } from './templates.js';
 import type { CommandOptions } from './workload.js';
+
+const FIRST_ANSWER_US = 30_000_000;
 
 /**
  * Takes a cluster through a run of test commands: `setup` (the set-up's event and `first_`), `load` (drivers and faults),
@@ -35,9 +39,7 @@ export class CommandPhases implements Phases {
   private readonly periods: FaultPeriods;
   private readonly load: CommandLoad;
   private readonly log: CommandLog | undefined;
-  private readonly stopFaults: StopFaults;
-  /** The machines on which the run's commands lie. */
-  private machines: readonly MachineId[] = [];
+  private readonly former: FormerInstalls;
   private fail: (error: unknown) => void = () => {};
 
   constructor(
@@ -57,12 +59,16 @@ export class CommandPhases implements Phases {
     });
     run.hooks.add({ onFault: (event) => this.onFault(event), onStop: () => this.stop() });
     const programs = programsOf(cluster, plan.system);
-    this.stopFaults = new StopFaults(programs, clock, (forUs) => this.periods.quiet(forUs));
-    observers.sdk.onStopFaults = (machine, request) => {
-      run.note(`${machine} asked for ${request.seconds} s without faults`);
+    this.former = new FormerInstalls(programs, clock);
+    observers.sdk.serveStopFaults((machine, { seconds, pid }) => {
+      run.note(`${machine} asked for ${seconds} s without faults`);
+      const serve = async (): Promise<void> => {
+        await this.periods.quiet(Math.round(1e6 * seconds));
+        await chore(programs, clock, machine, [STOP_FAULTS, '--healed', String(pid)]);
+      };
       // A node's system call may have brought the request, and must end first.
-      clock.setTimer(1, () => this.stopFaults.serve(machine, request).catch(this.fail));
-    };
+      clock.setTimer(1, () => serve().catch(this.fail));
+    });
     this.load = new CommandLoad({
       clock,
       programs,
@@ -72,7 +78,6 @@ export class CommandPhases implements Phases {
         if (event.kind === 'ok') cues.acknowledged(undefined);
       },
       onLine: ({ machine, name }, line) => this.log?.write(`${showTime(clock.nowUs())} ${machine} ${name}: ${line}`),
-      envOf: (machine) => this.stopFaults.envOf(machine),
     });
     this.periods = new FaultPeriods({
       clock,
@@ -92,7 +97,7 @@ export class CommandPhases implements Phases {
   }
 
   private stop(): void {
-    this.observers.sdk.onStopFaults = undefined;
+    this.observers.sdk.serveStopFaults(() => {});
     this.load.close();
     this.log?.close();
     this.clock.stop();
@@ -106,6 +111,8 @@ export class CommandPhases implements Phases {
 
     testbed.enterSetup();
     const script = await this.prepare();
+    if (plan.options.schedule?.delayUs) await sleep(clock, plan.options.schedule.delayUs);
+    if (!script) return await this.runOwnWorkload();
     // The other commands rely on what `first_` has done.
     if (script.first && (await load.runAlone(script.first, timeoutUs)).type !== 'ok') return run.enter('end');
     // A real machine would have flushed those files long before a power failure.
@@ -131,14 +138,32 @@ export class CommandPhases implements Phases {
 
     run.enter('final');
     const closing = allowed();
-    while (closing && this.stopFaults.isInstalling(closing.machine)) await sleep(clock, POLL_US);
     if (closing) await load.runAlone(closing, timeoutUs);
     else if (wanted[0])
-      counter.warnings.push(`${wanted[0].name} was not run, because not every command ended by itself.`);
+      counter.omissions.push(`${wanted[0].name} was not run, because not every command ended by itself.`);
     run.enter('end');
   }
 
-  private async prepare(): Promise<Script> {
+  /** The machines' own commands are the load, and go on through all phases. */
+  private async runOwnWorkload(): Promise<void> {
+    const { run, testbed, clock, periods, counter } = this;
+    const evidence = counter.expectOwnWorkload(run.plan.traits.virtualTime);
+    run.hooks.add({ onAnswer: () => evidence.answered() });
+    // A server may have sent the set-up's event while the workload still sleeps.
+    for (const untilUs = clock.nowUs() + FIRST_ANSWER_US; evidence.isAwaited && clock.nowUs() < untilUs; )
+      await sleep(clock, POLL_US);
+    testbed.enterLoad();
+    periods.begin();
+    await sleep(clock, Math.max(0, testbed.loadEndUs - clock.nowUs()));
+    run.enter('heal');
+    await Promise.all([testbed.restarts?.stop(), periods.end()]);
+    run.enter('recovery');
+    await sleep(clock, usFromMs(run.plan.options.recoveryMs));
+    run.enter('end');
+  }
+
+  /** Undefined if the machines have no test commands, and need none. */
+  private async prepare(): Promise<Script | undefined> {
     const { testbed, observers, counter } = this;
     const { plan, random, note } = this.run;
     const { cluster } = testbed;
@@ -150,24 +175,18 @@ export class CommandPhases implements Phases {
       () => this.run.lastNotes,
     );
     await testbed.untilLeader();
-    const found = await findCommands(cluster, plan.system);
+    const isAsked = Boolean(schedule?.commands?.length) || this.options.template !== undefined;
+    const found = await findCommands(cluster, plan.system, settingsOf(plan.system).areOptional && !isAsked);
+    if (found.templates.size === 0) return undefined;
     const script = schedule?.commands
       ? listedScript(found, schedule.commands)
       : drawScript(found, this.options.template, random.fork('script'));
     counter.expect([...found.templates.values()].flat().map(({ name }) => name));
-    counter.warnings.push(...found.leftOut);
+    counter.omissions.push(...found.leftOut);
     for (const sentence of found.leftOut) note(sentence);
-    this.machines = [
-      ...new Set(
-        [script.first ?? [], script.drivers, script.anytime, script.closing].flat().map(({ machine }) => machine),
-      ),
-    ];
-    for (const machine of this.machines)
-      if (!(await this.stopFaults.install(machine)))
-        counter.warnings.push(
-          `${machine} has no $ANTITHESIS_STOP_FAULTS, which needs /bin/sh, chmod and a writable /tmp.`,
-        );
-    if (schedule?.delayUs) await sleep(this.clock, schedule.delayUs);
+    const used = [script.first ?? [], script.drivers, script.anytime, script.closing].flat();
+    for (const machine of predatesSdkTools(plan.options) ? new Set(used.map((command) => command.machine)) : [])
+      await this.former.repeatOn(machine);
     return script;
   }
 
@@ -195,13 +214,12 @@ export class CommandPhases implements Phases {
   private onFault(event: FaultEvent): void {
     if (event.phase !== 'heal' || !harmsCommands(event.fault)) return;
     for (const node of nodesOf(event.fault)) this.load.afterHeal(event.fault, node);
-    // The node may have lost the script.
-    for (const node of nodesOf(event.fault)) if (this.machines.includes(node)) void this.stopFaults.install(node);
+    for (const node of nodesOf(event.fault)) if (this.former.machines.has(node)) void this.former.repeatOn(node);
   }
 
   private isUnfit(machine: MachineId): boolean {
     const { injector } = this.testbed;
     const isHarmed = injector.faults.some(({ fault }) => harmsCommands(fault) && nodesOf(fault).includes(machine));
-    return isHarmed || this.stopFaults.isInstalling(machine) || injector.isAway(machine, []);
+    return isHarmed || this.former.busy.includes(machine) || injector.isAway(machine, []);
   }
 }

@@ -4,7 +4,7 @@ import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.j
 import { sleep } from '../../core/ports/clock.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import { POLL_US } from './command-load.js';
-import { findCommands, settingsOf } from './templates.js';
+import { findCommands, SEND_SET_UP, settingsOf } from './templates.js';
 
 const LIMIT_MS = 120_000;
 
@@ -33,12 +33,14 @@ export async function untilSetUp(
     return isSetUp();
   };
   const isGiven = ![undefined, system.runDefaults?.startTimeoutMs].includes(options.startTimeoutMs);
-  if (!isGiven && (await comesBy(Math.min(untilUs, clock.nowUs() + COMMANDS_US)))) return;
+  // A companion's own command may be the workload, and take its time.
+  const mayBeOwn = settingsOf(system).areOptional && Boolean(cluster.programs?.companions.length);
+  if (!isGiven && !mayBeOwn && (await comesBy(Math.min(untilUs, clock.nowUs() + COMMANDS_US)))) return;
   if (await comesBy(untilUs)) return;
   const what = `no machine sent the set-up's event within ${formatDuration(limitUs)}, so no test command was run`;
   throw new AssayError(
     'not-ready',
     [what, ...lastNotes()].join('; '),
-    'The logs in nodes/ may say why. Raise --start-timeout, or let a machine append {"antithesis_setup":{"status":"complete"}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl. An adapter that needs no event says `testCommands: { setUpEvent: false }`.',
+    `The logs in nodes/ may say why. Raise --start-timeout, or let a machine ${SEND_SET_UP}. An adapter that needs no event says \`testCommands: { setUpEvent: false }\`.`,
   );
 }

@@ -14,6 +14,9 @@ const HELPER = 'helper_';
 /** The words by which a note tells of a file or a template that is left out. */
 export const NOT_RUN = 'is never run:';
 
+/** It continues "let a machine". */
+export const SEND_SET_UP = 'append {"antithesis_setup":{"status":"complete"}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl';
+
 /** A command on one machine. Several machines may have one of the same name. */
 export interface Command {
   /** `TEMPLATE/FILE` */
@@ -41,8 +44,11 @@ export function programsOf({ programs }: Cluster, { name }: System): Programs {
   throw new AssayError('unsupported', `the machines of ${name} cannot run test commands`, wayOut);
 }
 
-/** @throws AssayError `not-found` if no template has a driver */
-export async function findCommands(cluster: Cluster, system: System): Promise<Found> {
+/**
+ * @param mayLack whether the machines may have no commands at all
+ * @throws AssayError `not-found` if no template has a driver
+ */
+export async function findCommands(cluster: Cluster, system: System, mayLack = false): Promise<Found> {
   const programs = programsOf(cluster, system);
   const all = [...programs.companions, ...cluster.nodes];
   const { folder: given = FOLDER, machines = all } = settingsOf(system);
@@ -58,11 +64,11 @@ export async function findCommands(cluster: Cluster, system: System): Promise<Fo
     machines.flatMap((machine, place) => (lists[place] ?? []).map((file) => ({ machine, ...file }))),
     folder,
   );
-  if (found.templates.size > 0) return found;
+  if (found.templates.size > 0 || (mayLack && found.leftOut.length === 0)) return found;
   throw new AssayError(
     'not-found',
     [`no machine of ${system.name} has a driver in ${folder}`, ...found.leftOut].join('\n'),
-    `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, give --start-timeout.`,
+    `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, give --start-timeout.${settingsOf(system).areOptional ? ` If a container's own command is the workload, let it ${SEND_SET_UP}.` : ''}`,
   );
 }
 

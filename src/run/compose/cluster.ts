@@ -2,9 +2,11 @@ import { enumerated } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
-import { type Member, membersOf, mentions } from './members.js';
+import { groupBy } from '../../core/kernel/maps.js';
+import { type Member, membersOf } from './members.js';
+import { clusterAmong, isOptional, type Part, partsOf, showsServer } from './parts.js';
 import type { Project } from './project.js';
-import { type Machine, tie } from './ties.js';
+import { type Cast, type Machine, tie } from './ties.js';
 
 /** The containers of a project. */
 export interface ComposedCluster {
@@ -12,19 +14,25 @@ export interface ComposedCluster {
   readonly members: readonly Machine[];
   /** All others that Compose would start. */
   readonly companions: readonly Machine[];
+  /** The services that last and are no clients, whether they are nodes or not. */
+  readonly servers: readonly string[];
   /** Settings of the compose files that the adapter omits, one line each. */
   readonly leftOut: readonly string[];
   /** Those lines of `leftOut` without which the services would not do what the files say. */
   readonly lacks: readonly string[];
 }
 
-/** Names of services that test the cluster, and are no part of it. */
-const TESTER = /(^|[-_.])(client|workload|driver|tester|checker)s?($|[-_.\d])/i;
-
-/** The word "test" marks a tester too, but not in a series of names such as `test-node1` or `db-test-a`. */
-const LONE_TEST = /^(?!.*(\d|[-_.][a-z])$)(.*[-_.])?tests?($|[-_.])/i;
-
 const MOST_NODES = 99;
+
+const SERVERS: readonly Part[] = ['cluster', 'server'];
+
+const HEADINGS: Readonly<Record<Part, string>> = {
+  client: 'Clients',
+  job: 'Jobs',
+  spared: 'Labelled as excluded from faults',
+  cluster: 'Other servers',
+  server: 'Other servers',
+};
 
 /**
  * @param wanted names of services. Default: those that look like a cluster.
@@ -39,7 +47,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const all = names.flatMap((name) => membersOf(name, project));
   const members = wanted
     ? [...new Set(wanted)].flatMap((name) => all.filter(({ service }) => service === name))
-    : likelyCluster(withoutTesters(all.filter(({ service }) => staysUp(service, project))));
+    : clusterAmong(all, project);
   if (members.length === 0 || members.length > MOST_NODES) {
     const wayOut = `Name the services of 1 to ${MOST_NODES} nodes with --services. The services are ${enumerated(names)}.`;
     const needsProfile =
@@ -52,10 +60,20 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     const wayOut = 'Give it an `image`, or a `build` with a Dockerfile on this machine.';
     throw new AssayError('bad-file', `the service ${bare.service} has no image that Assay can get`, wayOut);
   }
-  const others = all.filter((member) => !members.includes(member) && isEnabled(member.service, project));
+  const parts = partsOf(all, project);
+  const lasting = [...parts].flatMap(([{ service, image }, part]) => (image && SERVERS.includes(part) ? service : []));
+  const servers = [...new Set(lasting)];
+  // The user's own choice of nodes is taken at its word.
+  const isGuessed = !wanted || wanted.join() === servers.join();
+  const asNode = (member: Member): Cast => {
+    const part = isGuessed && parts.get(member) === 'server' ? 'server' : 'cluster';
+    const isDoubtful = part === 'server' && !member.healthCheck && !showsServer(member, all);
+    return { ...member, part, mayBeJob: isDoubtful || (part === 'server' && isOptional(member, project)) };
+  };
+  const others = all.filter((member) => !members.includes(member) && parts.has(member));
   const tied = tie(
-    inOrderOfIds(members),
-    others.filter((other) => hindranceOf(other) === undefined),
+    inOrderOfIds(members).map(asNode),
+    others.flatMap((other) => (hindranceOf(other) ? [] : { ...other, part: parts.get(other) as Part })),
     project,
   );
   const machines = [...tied.members, ...tied.companions];
@@ -73,9 +91,10 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     ...lacks,
     ...(unset.size > 0 ? [`variables without a value, now empty: ${[...unset].join(', ')}`] : []),
     ...project.doubts,
+    ...project.ignored,
     ...listed((machine) => machine.leftOut),
   ];
-  return { ...tied, leftOut, lacks };
+  return { ...tied, servers, leftOut, lacks };
 }
 
 /** Why a container cannot be a companion. */
@@ -85,11 +104,14 @@ function hindranceOf({ service, image, hostNames }: Member): string | undefined 
   return id && `the service ${service}: only a node may have the name ${id}. Add it to --services, or rename it`;
 }
 
-/** Which service each node runs, and which others there are. */
+/** Which service each node runs, which parts the others have, and how to change that. */
 export function describeMachines({ members, companions }: ComposedCluster): string {
-  const nodes = `Nodes: ${members.map(({ id, service }) => `${id} is ${service}`).join(', ')}.`;
-  if (companions.length === 0) return nodes;
-  return `${nodes} Companions, which faults spare: ${servicesOf(companions)}. --services chooses the nodes.`;
+  const groups = [...groupBy(companions, ({ part }) => HEADINGS[part])];
+  return [
+    `Nodes: ${members.map(({ id, service }) => `${id} is ${service}`).join(', ')}.`,
+    ...groups.map(([heading, some]) => `${heading}: ${servicesOf(some)}.`),
+    `Faults strike only the nodes. To choose others, change --services ${servicesOf(members).replaceAll(' ', '')}.`,
+  ].join('\n');
 }
 
 /**
@@ -104,40 +126,4 @@ function inOrderOfIds(members: readonly Member[]): Member[] {
 
 function servicesOf(members: readonly Member[]): string {
   return [...new Set(members.map(({ service }) => service))].join(', ');
-}
-
-/** Whether `docker compose up` starts the service. */
-function isEnabled(name: string, { services, profiles }: Project): boolean {
-  const own = services.get(name)?.profiles ?? [];
-  return own.length === 0 || profiles.some((each) => each === '*' || own.includes(each));
-}
-
-/** Whether the service is long-running: it is started, and no other service waits for it to complete. */
-function staysUp(name: string, project: Project): boolean {
-  const awaited = [...project.services.values()].map(({ depends_on }) => depends_on?.[name]?.condition);
-  return isEnabled(name, project) && !awaited.includes('service_completed_successfully');
-}
-
-function withoutTesters(members: readonly Member[]): readonly Member[] {
-  const servers = members.filter(({ service }) => !TESTER.test(service) && !LONE_TEST.test(service));
-  return servers.length > 0 ? servers : members;
-}
-
-/**
- * Guesses the cluster: three or more services whose names differ only in a number or a last letter, plus the services
- * with the same image that they mention. Otherwise, the largest group of services that share an image.
- */
-function likelyCluster(members: readonly Member[]): Member[] {
-  const imageKey = ({ image }: Member) =>
-    image?.build ? `${image.build.context} ${image.build.dockerfile}` : image?.name.replace(/(:[^/]*|@.*)$/, '');
-  const largest = (keyOf: (member: Member) => unknown) =>
-    members
-      .map((member) => members.filter((other) => keyOf(other) === keyOf(member)))
-      .reduce((most, group) => (group.length > most.length ? group : most), []);
-  const alike = largest(({ service }) => service.replace(/[-_.]?\d+|[-_.][a-z]$/gi, ''));
-  if (alike.length < 3) return largest(imageKey);
-  return members.filter(
-    (other) =>
-      alike.includes(other) || alike.some((each) => imageKey(each) === imageKey(other) && mentions(each, other)),
-  );
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { DATA_DIR } from '../../backends/docker/containers/first-files.js';
 import type { NamedImage, NodeCommand } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { hash53 } from '../../core/kernel/hash.js';
@@ -22,7 +23,7 @@ const ANY_SERVER = { image: lacksFile, command: lacksFile, peerPorts: [], dataFo
 export default {
   ...defineSystem({
     name: 'compose',
-    description: 'The services of a compose file, with the test commands of their images: --compose FILE.',
+    description: 'The services of a compose file, with their own workload or test commands: --compose FILE.',
     options: z.object({
       compose: z.string().optional().describe('a compose file; or several, separated by commas, or their folder'),
       services: z.string().optional().describe('the services that are the nodes, separated by commas'),
@@ -35,7 +36,7 @@ export default {
           'virtual microseconds that a system call takes on a companion; more slows the drivers, and saves CPU',
         ),
     }),
-    testCommands: true,
+    testCommands: { areOptional: true },
     defaultNodes: sizeOf,
     node: (flags) => ofSetup(nodeOf)(flags) ?? ANY_SERVER,
     companions: (options) => ofSetup((setup) => companionsOf(setup, options.callUs))(options) ?? {},
@@ -56,11 +57,13 @@ function lacksFile(): never {
 
 function nodeOf({ members }: Setup) {
   const clientPorts = members.map((member) => clientPortOf(member, portsBetween(members)));
-  const perNode = members.map(({ id, image, hostNames, dataFolder, ties }) => [
+  // A further server without data, such as a gateway, must not cost the cluster its disk faults.
+  const hasData = members.every((member) => member.dataFolder || member.part === 'server');
+  const dataFolder = hasData ? members.find((member) => member.dataFolder)?.dataFolder : undefined;
+  const perNode = members.map(({ id, image, hostNames, dataFolder: own = dataFolder && DATA_DIR, ties }) => [
     id,
-    { image, hostNames, ...(dataFolder && { dataFolder }), ...ties },
+    { image, hostNames, ...(own && { dataFolder: own }), ...ties },
   ]);
-  const dataFolder = members.every((member) => member.dataFolder) ? members[0]?.dataFolder : undefined;
   return {
     image: members[0]?.image as NamedImage,
     command: ({ id }: { id: string }) => commandOf(members.find((member) => member.id === id) as Machine),
@@ -96,7 +99,16 @@ function commandOf({ command, env, files }: Machine): NodeCommand {
 function hashOf({ members, companions }: Setup): string {
   const settings = [...members, ...companions].map((machine) => {
     const { id, hostNames, dataFolder, ties, image } = machine;
-    return [id, hostNames, dataFolder, ties, { ...image, name: '', build: '' }, commandOf(machine)];
+    // Stored hashes lack the other ties, and must stay those of their unchanged files.
+    const { dependsOn, healthCheck, volumes, postStart } = ties;
+    return [
+      id,
+      hostNames,
+      dataFolder,
+      { dependsOn, healthCheck, volumes, postStart },
+      { ...image, name: '', build: '' },
+      commandOf(machine),
+    ];
   });
   return `compose file ${hash53(JSON.stringify(settings)).toString(16)}`;
 }

@@ -1,6 +1,9 @@
 import { FOLDER_VARIABLE, LOCAL_VARIABLE } from '../../backends/assertions/sdk-files.js';
+import { whyNotAddress } from '../../backends/ties/addresses.js';
+import { commandOfTest } from '../../backends/ties/health-check.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
+import { ignoredOfService, RELIED_ON } from './ignored-keys.js';
 import { type Mounts, mountsOf } from './mounts.js';
 import type { Project } from './project.js';
 import { isRemote, type Service } from './service.js';
@@ -18,37 +21,16 @@ export interface Member extends Mounts, DataFolder {
   readonly healthCheck: readonly string[] | undefined;
   /** How long Compose lets the health check fail at the start, if the service says so. */
   readonly startsWithinMs: number | undefined;
+  readonly address: string | undefined;
   readonly published: readonly number[];
   readonly exposed: readonly number[];
   /** Its command, environment and files as one text, which is searched for ports and other hosts' names. */
   readonly settings: string;
 }
 
-/** Service attributes that a {@link Member} covers, or that are irrelevant to a test. */
-const COVERED = new Set([
-  ...['image', 'build', 'entrypoint', 'command', 'environment', 'ports', 'expose', 'volumes', 'configs', 'secrets'],
-  ...[
-    'healthcheck',
-    'hostname',
-    'domainname',
-    'container_name',
-    'user',
-    'working_dir',
-    'networks',
-    'links',
-    'scale',
-    'deploy',
-  ],
-  ...['depends_on', 'profiles', 'labels', 'annotations', 'logging', 'pull_policy', 'init', 'develop', 'attach'],
-]);
-
 const CONSEQUENCES: Readonly<Record<string, string>> = {
-  restart: 'a server that ends by itself has crashed',
   network_mode: 'each node has an address of its own',
 };
-
-/** The attributes that a service cannot do without. */
-const RELIED_ON = ['network_mode', 'volumes_from', 'post_start', 'pid', 'ipc', 'devices'];
 
 const SWARM_TEMPLATE = /\{\{\s*\.(Task|Service|Node)\./;
 
@@ -62,7 +44,7 @@ export function membersOf(name: string, project: Project): Member[] {
   // An empty value turns the SDK off. Any other would hide the service's assertions.
   const redirections = [LOCAL_VARIABLE, FOLDER_VARIABLE].filter((variable) => env[variable]);
   for (const variable of redirections) delete env[variable];
-  const [form, ...test] = healthcheck?.disable ? [] : (healthcheck?.test?.words ?? []);
+  const addresses = addressesOf(service, project);
   const texts = Object.values(mounts.files).map(({ text }) => text.replace(/^\s*#.*$/gm, ''));
   const settings = [words.join(' '), ...Object.entries(env).map((pair) => pair.join('=')), ...texts].join('\n');
   const writable = mounts.volumes.flatMap(({ path, isReadOnly }) => (isReadOnly ? [] : path));
@@ -74,18 +56,21 @@ export function membersOf(name: string, project: Project): Member[] {
     env,
     published: ports,
     exposed: expose,
-    healthCheck: form === 'CMD' ? test : form === 'CMD-SHELL' ? ['/bin/sh', '-c', test.join(' ')] : undefined,
+    healthCheck: healthcheck?.disable ? undefined : commandOfTest(healthcheck?.test?.words),
+    address: addresses.address,
     startsWithinMs: patienceOf(service),
     settings,
     ...dataFolderOf(settings, writable),
     leftOut: [
       ...mounts.leftOut,
-      ...leftOutOf(service, project),
+      ...leftOutOf(service),
+      ...addresses.leftOut,
       ...redirections.map((variable) => `${variable}: Assay sets it, to read the assertions`),
     ],
     lacks: [
       ...mounts.lacks,
-      ...lacksOf(service, project),
+      ...lacksOf(service),
+      ...addresses.lacks,
       ...(project.missingFiles.get(name) ?? []).map((path) => `env_file ${path}: it does not exist`),
     ],
   };
@@ -135,9 +120,9 @@ function networksOf({ networks = { default: null } }: Service, project: Project)
 }
 
 function patienceOf({ healthcheck = {} }: Service): number | undefined {
-  const { start_period, interval, retries, disable } = healthcheck;
-  if (disable || (start_period ?? interval ?? retries) === undefined) return undefined;
-  return Math.ceil((start_period ?? 0) + (retries ?? 3) * (interval ?? 30_000));
+  const { start_period, interval, retries, timeout, disable } = healthcheck;
+  if (disable || (start_period ?? interval ?? retries ?? timeout) === undefined) return undefined;
+  return Math.ceil((start_period ?? 0) + (retries ?? 3) * ((interval ?? 30_000) + (timeout ?? 0)));
 }
 
 function hostNamesOf(name: string, hostname: string | undefined, { services }: Project): string[] {
@@ -175,25 +160,13 @@ function canBuild({ context = '', dockerfile_inline }: NonNullable<Service['buil
   return !isRemote(context) && dockerfile_inline === undefined;
 }
 
-function leftOutOf(service: Service, project: Project): string[] {
-  const { build, deploy = {}, networks = {}, entrypoint, command, healthcheck } = service;
-  const others = (part: object, covered: readonly string[], prefix: string) =>
-    Object.keys(part).flatMap((key) => (covered.includes(key) || key.startsWith('x-') ? [] : [prefix + key]));
-  const attributes = [
-    ...others(service, [...COVERED, ...RELIED_ON, ...(service.restart === 'no' ? ['restart'] : [])], ''),
-    ...Object.values(networks).flatMap((each) =>
-      others(each ?? {}, ['aliases', 'ipv4_address', 'ipv6_address'], 'networks.'),
-    ),
-    ...others(deploy, ['replicas', 'labels'], 'deploy.'),
-    ...others(build ?? {}, ['context', 'dockerfile', 'target', 'args', 'labels', 'tags'], 'build.'),
-  ];
-  const hasUnusedAddress = addressesOf(service).some((address) => !isUsed(address, project));
+function leftOutOf(service: Service): string[] {
+  const { build, networks = {}, entrypoint, command, restart = '' } = service;
   const dropped = entrypoint?.dropped ?? command?.dropped;
   return [
-    ...attributes.map(withConsequence),
+    ...ignoredOfService(service),
+    ...(restart.includes(':') ? ['the number of tries in restart'] : []),
     ...(isRemote(build?.context ?? '') ? [`the build from ${build?.context}: clone it, and name the folder`] : []),
-    ...(healthcheck && !healthcheck.test && !healthcheck.disable ? ["the image's own health check"] : []),
-    ...(hasUnusedAddress ? ['fixed addresses: use host names instead'] : []),
     ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one'] : []),
     ...(dropped === undefined
       ? []
@@ -201,15 +174,12 @@ function leftOutOf(service: Service, project: Project): string[] {
   ];
 }
 
-function lacksOf(service: Service, project: Project): string[] {
+function lacksOf(service: Service): string[] {
   const templated = [service.hostname?.replace(/\.Task\.Slot/g, ''), ...Object.values(service.environment ?? {})];
   return [
     ...RELIED_ON.filter((key) => key in service).map(withConsequence),
     ...(templated.some((text) => SWARM_TEMPLATE.test(text ?? ''))
       ? ["Swarm's templates, except {{.Task.Slot}} in hostname: write each node's value into `perNode`"]
-      : []),
-    ...(addressesOf(service).some((address) => isUsed(address, project))
-      ? ['fixed addresses that the services use: use host names instead']
       : []),
   ];
 }
@@ -218,10 +188,21 @@ function withConsequence(attribute: string): string {
   return attribute in CONSEQUENCES ? `${attribute}: ${CONSEQUENCES[attribute]}` : attribute;
 }
 
-function addressesOf({ networks = {} }: Service): string[] {
-  return Object.values(networks).flatMap((network) =>
-    [network?.ipv4_address ?? [], network?.ipv6_address ?? []].flat(),
-  );
+/** A machine has one address. A further one is a lack only if the project uses it. */
+function addressesOf({ networks = {} }: Service, project: Project): Pick<Member, 'address' | 'leftOut' | 'lacks'> {
+  const ofProject = [...project.services.values()]
+    .flatMap((service) => Object.values(service.networks ?? {}))
+    .flatMap((network) => network?.ipv4_address || []);
+  const first = ofProject.find((each) => isUsed(each, project)) ?? ofProject[0] ?? '';
+  const whyNot = (each: string) => (each.includes(':') ? 'is of IPv6' : whyNotAddress(each, first));
+  const all = Object.values(networks).flatMap((each) => [each?.ipv4_address || [], each?.ipv6_address || []].flat());
+  const used = all.filter((each) => isUsed(each, project));
+  const address = [...used, ...all].find((each) => !whyNot(each));
+  const lines = (some: readonly string[]): string[] =>
+    some
+      .filter((each) => each !== address)
+      .map((each) => `the address ${each}, which ${whyNot(each) ?? 'is a second one'}: use a host name instead`);
+  return { address, lacks: lines(used), leftOut: lines(all.filter((each) => !used.includes(each))) };
 }
 
 /** Whether the project names a fixed address anywhere but where a service gets it. */

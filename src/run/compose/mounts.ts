@@ -36,8 +36,10 @@ export interface Mounts {
   readonly lacks: readonly string[];
 }
 
-const TEST_COMMANDS = /^\/opt\/antithesis\/test(\/|$)/;
+export const TEST_COMMANDS = /^\/opt\/antithesis\/test(\/|$)/;
 const FOR_RESULTS = /report|result|output|artifact/i;
+/** A file that only keeps its folder in Git. */
+const PLACEHOLDER = /^(\.(git)?(keep|ignore)|\.?(placeholder|empty|keep[-_]?me|do[-_]?not[-_]?(remove|delete)))$/i;
 const MOST = { files: 50, bytes: 1_000_000 } as const;
 
 /** A path of the host as the compose file would name it. */
@@ -72,6 +74,8 @@ export function mountsOf(service: Service, project: Project): Mounts {
       if (seen.includes(source)) {
         if (hasContent) leftOut.push(`the content of ${shownPath(source, project)}: ${target} starts empty`);
       } else if (hasContent || seen.length === 0) copy(source, target);
+      if (hasContent && !seen.includes(source) && !TEST_COMMANDS.test(target) && isSharedForWriting(source, project))
+        leftOut.push(`that services share their writes to ${shownPath(source, project)}: each gets a copy`);
     }
   }
   for (const [kind, folder] of [
@@ -96,6 +100,12 @@ function writtenSources({ services }: Project): string[] {
   return [...new Set(mounts.flatMap((mount) => (isForData(mount) && mount.source) || []))].sort();
 }
 
+function isSharedForWriting(folder: string, { services }: Project): boolean {
+  const mounts = [...services.values()].flatMap(({ volumes = {} }) => Object.values(volumes));
+  const own = mounts.filter(({ source }) => source === folder);
+  return own.length > 1 && own.some(({ read_only }) => !read_only);
+}
+
 function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(join(folder, sep));
 }
@@ -116,7 +126,7 @@ function isConfig(path: string): boolean {
 }
 
 function entriesOf(folder: string): string[] {
-  return orUndefined(() => readdirSync(folder).filter((name) => !/^\.(git)?(keep|ignore)$/.test(name))) ?? [];
+  return orUndefined(() => readdirSync(folder).filter((name) => !PLACEHOLDER.test(name))) ?? [];
 }
 
 /** The contents of a file or of a folder's files, or the reason why they cannot be given to a node. */

@@ -4,6 +4,7 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
 import { readEnvFile } from './env-file.js';
+import { ignoredOfFile } from './ignored-keys.js';
 import type { Variables } from './interpolation.js';
 import { projectFiles, withEnvFiles } from './project-files.js';
 import { merged, pathSchema, type Service, serviceSchema } from './service.js';
@@ -23,6 +24,8 @@ export interface Project {
   readonly secrets: Readonly<Record<string, Text>>;
   /** The `name` of each network that has one, by its key. */
   readonly networks: ReadonlyMap<string, string>;
+  /** The keys outside `services` that have no effect. */
+  readonly ignored: ReadonlySet<string>;
   /** What may have been read differently than the user means it. */
   readonly doubts: ReadonlySet<string>;
   /** Variables without a value, and those whose value came from the shell. */
@@ -45,7 +48,7 @@ function fileSchema(folder: string) {
     .record(z.string(), z.object({ file: path, content: z.string(), environment: z.string() }).partial().nullable())
     .nullish();
   const included = z.object({ path: paths, env_file: paths.optional(), project_directory: path.optional() });
-  return z.object(
+  return z.looseObject(
     {
       name: z.string().optional(),
       include: z
@@ -53,8 +56,9 @@ function fileSchema(folder: string) {
         .default([]),
       services: z.record(z.string(), z.record(z.string(), z.unknown(), 'must have attributes').nullable()).nullish(),
       networks: z
-        .record(z.string(), z.object({ name: z.string(), external: z.unknown() }).partial().nullable())
+        .record(z.string(), z.looseObject({ name: z.string(), external: z.unknown() }).partial().nullable())
         .nullish(),
+      volumes: z.record(z.string(), z.looseObject({}).nullable()).nullish(),
       configs: texts,
       secrets: texts,
     },
@@ -119,6 +123,7 @@ class Reader {
   readonly configs: Record<string, Text> = {};
   readonly secrets: Record<string, Text> = {};
   readonly networks = new Map<string, string>();
+  readonly ignored = new Set<string>();
   readonly missingFiles = new Map<string, string[]>();
 
   /** @param name the project's name, unless the files or `COMPOSE_PROJECT_NAME` give one */
@@ -137,6 +142,7 @@ class Reader {
     if (again) throw new AssayError('bad-file', `${again} includes itself`, 'Correct its `include`.');
     for (const file of files.flatMap((path) => readFile(path, folder, variables))) {
       const { path } = file;
+      for (const key of ignoredOfFile(file.top)) this.ignored.add(key);
       if (above.length === 0) this.name = chosenName ?? file.name ?? this.name;
       for (const kind of ['configs', 'secrets'] as const) {
         for (const [name, text] of Object.entries(file[kind] ?? {}))
@@ -182,10 +188,11 @@ class Reader {
           return value === undefined ? [] : [[key, value]];
         }),
       );
-    const { build, environment } = service;
+    const { build, environment, post_start } = service;
     return {
       ...service,
       environment: filled({ ...ofFiles, ...environment }),
+      ...(post_start && { post_start: post_start.map((each) => ({ ...each, environment: filled(each.environment) })) }),
       ...(build && { build: { context: folder, ...build, args: filled(build.args) } }),
     };
   }
@@ -202,6 +209,7 @@ function asFile({ content, cleared, parse }: YamlDocument, path: string, folder:
   const top = parse(fileSchema(folder), content);
   return {
     ...top,
+    top,
     path,
     service(name: string): Service {
       const given = Object.entries(top.services?.[name] ?? {}).filter(([, value]) => value !== null);

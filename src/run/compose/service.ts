@@ -112,6 +112,8 @@ const duration = text
     ),
   );
 
+const RESTART = /^(|no|none|never|false|always|any|unless-stopped|on-failure(:\d+)?)$/;
+
 const granted = z.array(
   z.preprocess(
     (value) => (isScalar(value) ? { source: value } : value),
@@ -136,12 +138,12 @@ export function pathSchema(folder: string) {
  */
 export function serviceSchema(folder: string) {
   const path = pathSchema(folder);
-  const longMount = z.object({
+  const longMount = z.looseObject({
     type: text,
     source: text.optional(),
     target: text,
     read_only: flag.optional(),
-    volume: z.object({ subpath: text.optional() }).optional(),
+    volume: z.looseObject({ subpath: text.optional() }).optional(),
   });
   const mount = forms(isScalar, text.transform(shortMount), longMount).transform(
     (each): Mount => ({
@@ -175,7 +177,8 @@ export function serviceSchema(folder: string) {
       configs: granted,
       secrets: granted,
       healthcheck: z
-        .object({
+        .looseObject({
+          timeout: duration,
           test: test.transform((list) => ({ words: list })),
           disable: flag,
           start_period: duration,
@@ -188,12 +191,32 @@ export function serviceSchema(folder: string) {
       container_name: text,
       user: text,
       working_dir: text,
-      networks: named(z.looseObject({ aliases: z.array(text), ipv4_address: text, ipv6_address: text }).partial()),
+      networks: named(
+        z
+          .looseObject({
+            aliases: z.array(text),
+            ipv4_address: text.pipe(z.ipv4('must be an address such as 10.20.0.11').or(z.literal(''))),
+            ipv6_address: text,
+          })
+          .partial(),
+      ),
       links: z.array(text),
-      depends_on: named(z.object({ condition: text.optional() })),
+      depends_on: named(z.looseObject({ condition: text, required: flag }).partial()),
+      restart: text.refine((policy) => RESTART.test(policy), 'must be no, always, on-failure or unless-stopped'),
+      post_start: z.array(
+        z.looseObject({
+          command: words.refine((given) => given?.words.length !== 0, 'must not be empty'),
+          user: text.optional(),
+          working_dir: text.optional(),
+          environment: mapping.optional(),
+        }),
+      ),
+      labels: mapping,
       profiles: z.array(text),
       scale: whole,
-      deploy: z.looseObject({ replicas: whole.optional() }),
+      deploy: z
+        .looseObject({ replicas: whole, restart_policy: z.looseObject({ condition: text.optional() }) })
+        .partial(),
     })
     .partial();
 }

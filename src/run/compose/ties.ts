@@ -1,13 +1,22 @@
 import { isAbsolute } from 'node:path';
+import { isWithin } from '../../backends/ties/volume-owners.js';
 import type { Ties, Volume } from '../../core/contracts/companions.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { MachineId } from '../../core/ports/programs.js';
+import { dataFolderOf, isNamedForData } from './data-folder.js';
 import type { Member } from './members.js';
 import { type MountedVolume, shownPath } from './mounts.js';
+import type { Part } from './parts.js';
 import type { Project } from './project.js';
+import type { Service } from './service.js';
+
+/** A container with its part. */
+export interface Cast extends Member, Pick<Ties, 'mayBeJob'> {
+  readonly part: Part;
+}
 
 /** A container as a node or a companion. */
-export interface Machine extends Member {
+export interface Machine extends Cast {
   readonly id: MachineId;
   readonly ties: Ties;
 }
@@ -25,12 +34,15 @@ const RESERVED = ['clients', 'localhost'];
 
 /** Gives each container its id, and says in those ids what it waits for and shares. */
 export function tie(
-  nodes: readonly Member[],
-  others: readonly Member[],
+  nodes: readonly Cast[],
+  others: readonly Cast[],
   project: Project,
 ): { members: Machine[]; companions: Machine[] } {
   const ids = nodeIds(nodes.length);
-  const members = nodes.map((member, place) => ({ ...member, id: ids[place] as MachineId }));
+  const members = nodes.map((member, place) => ({
+    ...withOwnData(member, nodes, others),
+    id: ids[place] as MachineId,
+  }));
   const companions = withOwnNames(others, nodes);
   const all = [...members, ...companions];
   const volumeNames = new Map<string, string>();
@@ -45,15 +57,27 @@ export function tie(
     const isOwnData = sharers.every((other) => members.includes(other) && has(other, data, other.dataFolder));
     const volumes = machine.volumes
       .filter((volume) => volume !== data || !isOwnData)
-      .map((volume) => volumeOf(volume, machine, project, volumeNames));
+      .map((volume) => ({
+        ...volumeOf(volume, machine, project, volumeNames),
+        ...(holdsNoData(volume, members, companions) && { holdsNoData: true }),
+      }));
+    const service = project.services.get(machine.service) ?? {};
+    const startsWithout = all.flatMap((other) =>
+      service.depends_on?.[other.service]?.required === false ? other.id : [],
+    );
+    const [healthCheck, healthTimeoutMs] = [healthCheckOf(machine, project), service.healthcheck?.timeout];
     const ties = {
       ...(Object.keys(dependsOn).length > 0 && { dependsOn }),
-      ...(isChecked && machine.healthCheck && { healthCheck: machine.healthCheck }),
+      ...(isChecked && healthCheck && { healthCheck, ...(healthTimeoutMs && { healthTimeoutMs }) }),
       ...(volumes.length > 0 && { volumes }),
+      ...(startsWithout.length > 0 && { startsWithout }),
+      ...(machine.address && { address: machine.address }),
+      ...(machine.mayBeJob && { mayBeJob: true }),
+      ...startOf(service),
     };
     const unshared = `that nodes share ${shownPath(data?.source ?? '', project)}: each has a disk of its own`;
     const unchecked = all.filter(
-      ({ service, healthCheck }) => !healthCheck && conditionOf(machine, service, project) === 'healthy',
+      (other) => !healthCheckOf(other, project) && conditionOf(machine, other.service, project) === 'healthy',
     );
     return {
       ...machine,
@@ -61,15 +85,73 @@ export function tie(
       lacks: [...machine.lacks, ...(isOwnData && sharers.length > 0 ? [unshared] : [])],
       leftOut: [
         ...machine.leftOut,
-        ...unchecked.map(({ service }) => `waiting until ${service} is healthy: the files have no check for it`),
+        ...unchecked.map(({ service }) => `waiting until ${service} is healthy: its check is turned off`),
+        ...(ties.restart
+          ? [
+              `restart, once it is up: ${isNode ? 'a server that ends then has crashed' : 'its command then stays ended'}`,
+            ]
+          : []),
       ],
     };
   };
   return { members: members.map(tied), companions: companions.map(tied) };
 }
 
+function healthCheckOf({ service, healthCheck }: Member, { services }: Project): Ties['healthCheck'] {
+  const { disable, test } = services.get(service)?.healthcheck ?? {};
+  return healthCheck ?? (disable || test?.words.length ? undefined : 'image');
+}
+
+function startOf({ restart, deploy, post_start = [] }: Service): Pick<Ties, 'restart' | 'postStart'> {
+  const policy = deploy?.restart_policy ? (deploy.restart_policy.condition ?? 'any') : (restart ?? '');
+  const postStart = post_start.map(({ command: { words }, user, working_dir, environment = {} }) => ({
+    command: working_dir ? ['/bin/sh', '-c', 'cd "$0" && exec "$@"', working_dir, ...words] : words,
+    ...(Object.keys(environment).length > 0 && { env: environment as Record<string, string> }),
+    ...(user && { user }),
+  }));
+  return {
+    ...(policy.startsWith('on-failure') && { restart: 'on-failure' }),
+    ...(['always', 'unless-stopped', 'any'].includes(policy) && { restart: 'always' }),
+    ...(postStart.length > 0 && { postStart }),
+  };
+}
+
+/** The paths at which a container may write to a volume that others can mount. */
+function writesOf({ volumes }: Member, { source }: MountedVolume): string[] {
+  return volumes.flatMap((each) =>
+    source !== undefined && each.source === source && !each.isReadOnly ? each.path : [],
+  );
+}
+
+/** Guesses a node's data folder again, without the volumes that others have as good a claim to. */
+function withOwnData(node: Cast, nodes: readonly Cast[], companions: readonly Cast[]): Cast {
+  const writable = node.volumes.filter(({ isReadOnly }) => !isReadOnly);
+  const isShared = (volume: MountedVolume): boolean => {
+    const isWrittenBy = (some: readonly Cast[]) =>
+      some.some((other) => other !== node && writesOf(other, volume).length > 0);
+    if (node.part === 'cluster')
+      return !isNamedForData(volume.path) && isWrittenBy(nodes.filter(({ part }) => part === 'cluster'));
+    return isWrittenBy([...nodes, ...companions.filter(({ part }) => part !== 'job')]);
+  };
+  const pathsOf = (some: readonly MountedVolume[]): string[] => some.map(({ path }) => path);
+  return { ...node, ...dataFolderOf(node.settings, pathsOf(writable), pathsOf(writable.filter(isShared))) };
+}
+
+/** Whether a node and another lasting container may write to the volume, and no node seems to keep data there. */
+function holdsNoData(volume: MountedVolume, nodes: readonly Cast[], companions: readonly Cast[]): boolean {
+  const writers = (some: readonly Cast[]) =>
+    some.filter((each) => each.part !== 'job' && writesOf(each, volume).length > 0);
+  const own = writers(nodes);
+  const keepsData = (node: Cast): boolean =>
+    writesOf(node, volume).some(
+      (path) =>
+        isWithin(node.dataFolder ?? '', path) || (own.length === 1 && node.part === 'cluster' && isNamedForData(path)),
+    );
+  return own.length > 0 && own.length + writers(companions).length > 1 && !own.some(keepsData);
+}
+
 /** Companions share no name, as replicas do. The first machine that has a name keeps it. */
-function withOwnNames(others: readonly Member[], nodes: readonly Member[]): Named[] {
+function withOwnNames(others: readonly Cast[], nodes: readonly Member[]): Named[] {
   const taken = new Set([...RESERVED, ...nodes.flatMap(({ hostNames }) => hostNames)]);
   return others.map((member) => {
     const id = taken.has(member.name) ? `${member.name}-companion` : member.name;
@@ -88,15 +170,16 @@ function conditionOf({ service }: Named, other: string, { services }: Project): 
 
 function awaitedBy(machine: Named, all: readonly Named[], project: Project): Record<MachineId, Condition> {
   return Object.fromEntries(
-    all.flatMap(({ id, service, healthCheck }) => {
+    all.flatMap((other) => {
+      const { id, service } = other;
       const condition = conditionOf(machine, service, project);
-      return condition ? [[id, condition === 'healthy' && !healthCheck ? 'started' : condition]] : [];
+      return condition ? [[id, condition === 'healthy' && !healthCheckOf(other, project) ? 'started' : condition]] : [];
     }),
   );
 }
 
 /** @param at where the machine must have the volume. Default: anywhere. */
-function has({ volumes }: Named, volume: MountedVolume | undefined, at?: string): boolean {
+function has({ volumes }: Member, volume: MountedVolume | undefined, at?: string): boolean {
   return volumes.some(({ source, path }) => source !== undefined && source === volume?.source && path === (at ?? path));
 }
 

@@ -51,6 +51,8 @@ export interface Replay {
   /** With the twins that have started so far. */
   readonly nodes: ReadonlyMap<NodeId, SimNode>;
   readonly companions: readonly MachineId[];
+  /** Those of all machines, if some are fixed. */
+  readonly addresses?: ReadonlyMap<MachineId, string> | undefined;
   /** @throws AssayError `bad-argument` that names the flag, if the run has no such node */
   node(id: string, flag: string): SimNode;
   /** Shows each packet of this replay to `wiretap`. */

@@ -96,6 +96,10 @@ class WatchedReplay implements Onlooker, Replay {
     return this.inside?.world.nowUs ?? 0;
   }
 
+  get addresses(): ReadonlyMap<MachineId, string> | undefined {
+    return this.inside?.addresses;
+  }
+
   get companions(): readonly MachineId[] {
     return this.inside?.companions ?? [];
   }

@@ -14,6 +14,9 @@ import { failed, ok, type Step, unknown, warning } from './step.js';
 /** The time for the drivers of one run, beside the timeout of the last. */
 const LOAD_MS = 120_000;
 
+/** The time for the machines' own commands, if there are no test commands. */
+const OWN_LOAD_MS = 5000;
+
 type Environment = RunEnvironment & { readonly scratch: Scratch };
 
 /** Runs each test command once without faults, and stops at the first run that fails. */
@@ -25,7 +28,13 @@ export async function tryCommands(
   const { scratch } = environment;
   const perform = (names: readonly string[], onEvent: (event: RunEvent) => void): Promise<RunRecord> => {
     const schedule = { faults: [], commands: names.map((name) => ({ name })) };
-    const options = { ...given, workload: TEST_COMMANDS, timeLimitMs: LOAD_MS, nemeses: [], schedule };
+    const options = {
+      ...given,
+      workload: TEST_COMMANDS,
+      timeLimitMs: names.length > 0 ? LOAD_MS : OWN_LOAD_MS,
+      nemeses: [],
+      schedule,
+    };
     return executeRun(options, { ...environment, store: new ResultsStore(scratch.path), onEvent });
   };
   const hasFailed = (name: string, record: RunRecord): boolean => {
@@ -45,6 +54,15 @@ export async function tryCommands(
   if (hasFailed('set-up', survey)) return;
   const names = Object.keys(survey.counts.commands ?? {});
   report({ name: 'set-up', ...ok(`it is complete, and the machines have ${count(names.length, 'test command')}`) });
+  if (names.length === 0) {
+    const said = survey.checks.find(({ checker }) => checker === 'evidence')?.summary ?? '';
+    report({
+      name: 'workload',
+      ...(survey.verdict === 'valid'
+        ? ok(said)
+        : scratch.keepRun(survey, unknown(said, 'The logs in nodes/ may say why.'))),
+    });
+  }
   for (const note of notes)
     report({
       name: 'names',

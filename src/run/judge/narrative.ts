@@ -54,6 +54,8 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const outcomes = `${grouped(counts.ok)} ok, ${grouped(counts.fail)} failed, ${grouped(counts.info)} unknown`;
   const more = count(counts.shed, 'more was', 'more were');
   const cluster = `${count(options.nodes, 'node')} of ${options.system} (${options.backend}, seed ${options.seed})`;
+  if (counts.commands && Object.keys(counts.commands).length === 0)
+    return `${cluster} ran for ${formatDuration(servedUs)} ${under}, without test commands.`;
   if (counts.commands)
     return `${cluster} met ${count(total, 'test command')} in ${formatDuration(servedUs)} ${under}: ${outcomes}.`;
   const dropped = counts.shed > 0 ? `; ${more} dropped because every client was busy` : '';

@@ -20,12 +20,15 @@ const MOST = { assertions: MOST_ASSERTIONS, brokenAssertions: 100, failuresOfOne
 /** Further failures of an assertion are recorded this far apart, without details. They still explain a crash or an exit. */
 const APART_US: Micros = 25_000;
 
+type StopFaultsServer = (machine: MachineId, request: Extract<SdkMessage, { kind: 'stop-faults' }>) => void;
+
 /** Receives what a run's machines write in Antithesis's format. It records their assertions, and judges them. */
 export class SdkReports {
   /** Whether a machine has said that the set-up is complete. */
   isSetUp = false;
-  /** Set by a run of test commands. */
-  onStopFaults: ((machine: MachineId, request: Extract<SdkMessage, { kind: 'stop-faults' }>) => void) | undefined;
+  /** The requests for a time without faults that came before anybody served them. */
+  private readonly early: Parameters<StopFaultsServer>[] = [];
+  private onStopFaults: StopFaultsServer = (...request) => void this.early.push(request);
   readonly checker = new AssertionChecker();
   private readonly tallies = new Map<string, AssertionTally>();
   /** By assertion, machine and excuse. */
@@ -51,7 +54,7 @@ export class SdkReports {
         this.isSetUp = true;
         return;
       case 'stop-faults':
-        return this.onStopFaults?.(machine, message);
+        return this.onStopFaults(machine, message);
       case 'unreadable':
         this.unreadable.count++;
         this.unreadable.hidesRest ||= message.isLast === true;
@@ -68,6 +71,11 @@ export class SdkReports {
         return void this.redirected.add(message.variable);
     }
   };
+
+  serveStopFaults(serve: StopFaultsServer): void {
+    this.onStopFaults = serve;
+    for (const request of this.early.splice(0)) serve(...request);
+  }
 
   get assertions(): AssertionTally[] | undefined {
     return joinTallies([[...this.tallies.values()]]);
@@ -164,6 +172,6 @@ function describeSilenced(machines: readonly MachineId[]): string[] {
   if (machines.length === 0) return [];
   return [
     `The assertions of ${enumerated(machines)} were not checked: an SDK gives them to ${SDK_LIBRARY}, which exists there.`,
-    `Remove that file, and build without Antithesis's instrumentation. To do without assertions, set ${LOCAL_VARIABLE} to '' in the adapter.`,
+    `Remove that file, or make a fresh run in the simulator or in Docker, where Assay replaces it. To do without assertions, set ${LOCAL_VARIABLE} to '' in the adapter.`,
   ];
 }

@@ -1,3 +1,4 @@
+import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -12,6 +13,9 @@ interface Correction {
 
 /** The first revision in which an idle Go program is spared needless wake-ups. */
 const NEW_PACE = 10;
+
+/** The first revision in which machines get Assay's libvoidstar.so, and a program for `$ANTITHESIS_STOP_FAULTS`. */
+const SDK_TOOLS = 12;
 
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
 const CORRECTIONS: readonly Correction[] = [
@@ -182,6 +186,14 @@ const CORRECTIONS: readonly Correction[] = [
     what: "how etcd's client reads that a watch is compacted",
     affects: ({ facts, options }) => facts.systemCalls !== undefined && options.workload === 'watch',
   },
+  {
+    revision: SDK_TOOLS,
+    what: 'the set-up of test commands, and where assertions are heard',
+    affects: ({ counts, checks, options }) =>
+      !predatesSdkTools(options) &&
+      (counts.commands !== undefined ||
+        checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown')),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
@@ -198,7 +210,12 @@ export function keepsOldPace({ schedule }: Pick<RunOptions, 'schedule'>): boolea
   return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEW_PACE;
 }
 
+/** The same for {@link SDK_TOOLS}. */
+export function predatesSdkTools({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
+  return schedule?.shows !== undefined && (schedule.revision ?? 1) < SDK_TOOLS;
+}
+
 /** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
 export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): number {
-  return keepsOldPace(options) ? NEW_PACE - 1 : REVISION;
+  return keepsOldPace(options) ? NEW_PACE - 1 : predatesSdkTools(options) ? SDK_TOOLS - 1 : REVISION;
 }

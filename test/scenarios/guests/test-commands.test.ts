@@ -175,7 +175,7 @@ describe.skipIf(lacks)('test commands', () => {
   });
 
   inTurn(it)(
-    'keep what first_ has written on a node, and the script for quiet periods, when it loses power',
+    'keep what first_ has written on a node, and the program for quiet periods, when it loses power',
     async () => {
       const commands = {
         first_a: 'echo 1 >/assay/data/a',
@@ -398,6 +398,13 @@ describe.skipIf(lacks)('test commands', () => {
       'Commands: main/finally_count 4 times; main/singleton_driver_add 4 times under kill, pause and power.',
       '4 runs reached an eventually_ or a finally_.',
     ]);
+  });
+
+  inTurn(it)('are named as a gap of a hunt if they never end well', async () => {
+    const { record } = await hunting(setUpWith({ serial_driver_a: 'sleep 999', eventually_b: '' }), 1);
+    expect(describeHunted(record)).toContain(
+      'Gap: main/serial_driver_a never exited with 0, so what it checks is untested.',
+    );
   });
 
   inTurn(it)(

@@ -71,6 +71,15 @@ async function collecting(program = 'docker/collect-files') {
 }
 
 describe.skipIf(process.platform !== 'linux')("the collector of the SDKs' files in Docker", () => {
+  it("hears at once what follows a shell's `>`, also in a file with the program's own name", async () => {
+    const { collector, heard, appended } = await collecting();
+    for (const [at, path] of [appended, appended, appended.slice(0, -1), appended.slice(0, -1)].entries()) {
+      writeFileSync(path, line(String(at)));
+      await expect.poll(() => heard, LONG).toContain(`n1: ${at}`);
+    }
+    await collector.finish();
+  });
+
   it('loses no line of writers that each empty the file and keep their own offset', async () => {
     const { collector, heard, local } = await collecting();
     const server = openSync(local, 'r+');

@@ -127,6 +127,7 @@ export class ContainerProgram implements RunningProgram {
     };
     const execution = await engine.start(machine.server, {
       ...machine.launched().program(args, env, isLogged),
+      ...(this.program.user && { user: this.program.user }),
       hasInput: !isLogged && !lacksInput,
       onOutput: (to, bytes) => {
         if (isKnown) return pass(to, bytes);

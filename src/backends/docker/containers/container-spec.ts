@@ -9,6 +9,8 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   /** Prefix of the container names, unique to the run. */
   readonly prefix: string;
   readonly network: string;
+  /** Default: the engine chooses one. */
+  readonly address?: string | undefined;
   readonly publishedPorts: PublishedPorts;
   readonly image: string;
   readonly sidecarImage: string;

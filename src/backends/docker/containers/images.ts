@@ -29,6 +29,9 @@ const CONTEXT = [
   'lend-tools',
   'borrowed.bash',
   'collect-files',
+  'voidstar.c',
+  'stop-faults.c',
+  'sdk-lines.h',
 ];
 
 export interface Image {

@@ -17,6 +17,9 @@ export interface ImageSettings {
 
 type Spec = Pick<NodeSpec, 'command' | 'env' | 'envFile' | 'beside' | 'changeable' | 'ownDisk' | 'foreign' | 'idles'>;
 
+/** The command of a container that only waits for programs. */
+export const IDLE = [...borrowedProgram('sleep'), 'infinity'];
+
 const SERVER_USER = `${SERVER_UID}:${SERVER_UID}`;
 
 /** Whether a shell must run before the server. */
@@ -51,9 +54,7 @@ export class Launch {
 
   get settings(): Docker.ContainerCreateOptions {
     const { command, env, foreign, ownDisk, idles } = this.spec;
-    const [first, ...rest] = idles
-      ? [...borrowedProgram('sleep'), 'infinity']
-      : [...this.mounting(), ...this.script(), ...this.fullCommand(command)];
+    const [first, ...rest] = idles ? IDLE : [...this.mounting(), ...this.script(), ...this.fullCommand(command)];
     // The borrowed programs cannot load the image's libraries, so LD_PRELOAD is cleared here and the last script
     // restores it.
     const variables =

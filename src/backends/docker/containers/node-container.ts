@@ -5,20 +5,24 @@ import type { Executed } from '../../../core/contracts/system-groups.js';
 import { ANY_PORT } from '../../../core/contracts/test-commands.js';
 import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Address } from '../../../core/ports/requests.js';
+import { SDK_LIBRARY } from '../../assertions/sdk-files.js';
 import type { LogLine } from '../../crashes/log-line.js';
 import type { Situation } from '../../crashes/rule.js';
+import { type HealthCheck, healthCheckIn } from '../../ties/health-check.js';
 import { type Engine, unlessMissing } from '../engine/engine.js';
 import type { Variables } from '../engine/execution.js';
-import { borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
+import { BORROWED, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
 import { dataFilesOf } from './data-files.js';
 import { DATA_DIR, type Foreigner, firstFiles, foreignFolders } from './first-files.js';
-import { COMMAND_FILE } from './helpers.js';
-import { Launch } from './launch.js';
+import { COMMAND_FILE, commandScript } from './helpers.js';
+import { IDLE, Launch } from './launch.js';
 import { logLines } from './log-lines.js';
 import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
+import { sdkFolderOf } from './sdk-collector.js';
 import { type Hold, type ProcessState, ServerProcess, type UnexpectedExit } from './server-process.js';
 import { serverUidOf } from './server-user.js';
 import { startSidecar } from './sidecar-container.js';
@@ -46,6 +50,8 @@ export class NodeContainer {
   private readonly troubles: (Trouble & { readonly fromMs: number })[] = [];
   /** Why clock jumps and slow disks do not reach the server. See {@link examineLibraries}. */
   whyNoLibraries: string | undefined;
+  /** That of its image, once it is created. */
+  healthCheck: HealthCheck | undefined;
   private launch: Launch | undefined;
   private foreigner: Foreigner | undefined;
   private stepsVolume: string | undefined;
@@ -56,7 +62,7 @@ export class NodeContainer {
   constructor(
     private readonly engine: Engine,
     readonly spec: NodeSpec,
-    onUnexpectedExit: (node: NodeContainer, end: UnexpectedExit) => Promise<void>,
+    onUnexpectedExit: (node: NodeContainer, end: UnexpectedExit) => Promise<Micros | undefined>,
   ) {
     this.id = spec.id;
     this.server = `${spec.prefix}-${spec.id}`;
@@ -219,7 +225,14 @@ export class NodeContainer {
         Labels: { ...spec.labels },
         Volumes: this.steps ? { [STEPS_FOLDER]: {} } : {},
         HostConfig: { NetworkMode: spec.network, Binds: [...binds] },
-        NetworkingConfig: { EndpointsConfig: { [spec.network]: { Aliases: this.hostNames } } },
+        NetworkingConfig: {
+          EndpointsConfig: {
+            [spec.network]: {
+              Aliases: this.hostNames,
+              ...(spec.address && { IPAMConfig: { IPv4Address: spec.address } }),
+            },
+          },
+        },
       },
     });
     this.stepsVolume = mounts.find(({ Destination }) => Destination === STEPS_FOLDER)?.Name;
@@ -237,6 +250,7 @@ export class NodeContainer {
     const { Config } = await this.engine.ask(`inspect the image ${spec.image}`, (docker) =>
       docker.getImage(spec.image).inspect(),
     );
+    this.healthCheck = healthCheckIn(Config ?? {});
     this.launch = new Launch(spec, Config ?? {});
     const { HostConfig, ...settings } = this.launch.settings;
     const options = {
@@ -278,6 +292,20 @@ export class NodeContainer {
     const folder = this.spec.foreign?.dataFolder;
     if (folder === undefined || (await this.hasFile(folder))) return;
     await this.extract([{ name: posix.join(folder, '/').slice(1), content: '', mode: 0o777 }]);
+  }
+
+  /** Lets the programs of docker/sdk-lines.h find the machine's folder, and puts Assay's library in place of the image's. */
+  async linkSdkTools(hasLibrary: boolean): Promise<void> {
+    const library = { name: SDK_LIBRARY.slice(1), content: '', link: `${BORROWED}/libvoidstar.so` };
+    await this.extract([
+      { name: 'assay/own-sdk', content: '', link: sdkFolderOf(this.id) },
+      ...(hasLibrary ? [library] : []),
+    ]);
+  }
+
+  /** From its next start on, the container only waits for programs. */
+  async becomeIdle(): Promise<void> {
+    await this.putFile('/', COMMAND_FILE, commandScript(IDLE, { LD_PRELOAD: '' }));
   }
 
   /** Sets the server's command line and environment from its next start on. */

@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { type Micros, msFromUs } from '../../../core/kernel/units.js';
 import { oneAtATime } from '../../one-at-a-time.js';
 import type { Engine } from '../engine/engine.js';
 
@@ -58,12 +59,16 @@ export class ServerProcess {
   private endRequest: 'kill' | 'stop' | undefined;
   /** Whether the last process crashed. A crashed server stays down until a later fault kills it and is undone. */
   private hasCrashed = false;
+  private isStopping = false;
 
   constructor(
     private readonly engine: Pick<Engine, 'ask'>,
     private readonly container: string,
-    /** Called before the next process starts, so that the log still ends with the crashed one. */
-    private readonly onUnexpectedExit: (end: UnexpectedExit) => Promise<void>,
+    /**
+     * Called before the next process starts, so that the log still ends with the crashed one. If it gives a pause, the
+     * server starts again after that.
+     */
+    private readonly onUnexpectedExit: (end: UnexpectedExit) => Promise<Micros | undefined>,
   ) {}
 
   /** Starts the server for the first time. */
@@ -123,6 +128,7 @@ export class ServerProcess {
   /** Sends SIGTERM, then SIGKILL if the process does not end in time. */
   async stop(graceSeconds: number): Promise<void> {
     this.holds.clear();
+    this.isStopping = true;
     await this.enqueue(async () => {
       for (let attempt = 0; attempt < 10 && (await this.checkState()) === 'paused'; attempt++) {
         if (await this.order('unpause', (container) => container.unpause())) await wait(STEP_AGAIN_MS);
@@ -218,10 +224,12 @@ export class ServerProcess {
     // After a kill request, only SIGKILL's exit code counts as requested. Any other code means that the process crashed
     // before the signal arrived.
     const wasRequested = this.endRequest === 'stop' || (this.endRequest === 'kill' && KILLED_CODES.has(end.exitCode));
-    if (!wasRequested) {
-      this.hasCrashed = !this.mayEnd;
-      await this.onUnexpectedExit(end);
-    }
-    return state;
+    if (wasRequested) return state;
+    this.hasCrashed = !this.mayEnd;
+    const pauseUs = await this.onUnexpectedExit(end);
+    if (pauseUs === undefined) return state;
+    this.hasCrashed = false;
+    await wait(msFromUs(pauseUs));
+    return this.isHeld('down') || this.isStopping || (await this.step(state, 'running')) ? state : 'running';
   }
 }

@@ -43,6 +43,11 @@ export interface Outlet {
   readonly offDisk?: { size: number; readonly isUnbuffered: boolean };
 }
 
+export interface OutletFinder {
+  /** @param path the name by which a process opens it */
+  outletOf(inode: Inode, path: string): Outlet | undefined;
+}
+
 interface Context {
   readonly disk: SimDisk;
   readonly time: ProcessTime;
@@ -51,7 +56,7 @@ interface Context {
   readonly wallUs: () => Micros;
   /** Called when the step has taken effect. */
   readonly onStep: (step: DiskStep, path: string) => void;
-  readonly outlets?: readonly Outlet[] | undefined;
+  readonly outlets?: OutletFinder | undefined;
 }
 
 /**
@@ -183,7 +188,7 @@ export class Opened implements OpenFile {
     readonly inode: Inode,
     private readonly path: string,
   ) {
-    this.outlet = context.outlets?.find(({ file }) => file === inode);
+    this.outlet = context.outlets?.outletOf(inode, path);
   }
 
   stat(): FileStatus {

@@ -66,11 +66,12 @@ export class Tcp {
     private readonly nodes: readonly NodeId[],
     private readonly random: Random,
     private readonly onSend: (link: Link, bytes: Uint8Array) => void,
+    private readonly fixedAddresses?: ReadonlyMap<string, string>,
   ) {
     this.resets = new Resets(world);
     this.twins = new TwinRoutes(nodes);
     for (const [name, address] of addressesOf(nodes)) {
-      const host = new Host(name, address);
+      const host = new Host(name, fixedAddresses?.get(name) ?? address);
       this.hosts.set(name, host).set(host.address, host);
     }
   }
@@ -87,7 +88,7 @@ export class Tcp {
   /** Adds a machine that is no node. Faults strike its links only if they name them. */
   addCompanion(id: MachineId, hostNames: readonly string[] = []): void {
     this.companions.push(id);
-    const host = new Host(id, addressesOf(this.nodes, this.companions).get(id) as string);
+    const host = new Host(id, (this.fixedAddresses ?? addressesOf(this.nodes, this.companions)).get(id) as string);
     this.name(host, [id, host.address, ...hostNames]);
     this.network.add(id, COMPANION_DELAY_US);
     this.loopback.companions.add(id);

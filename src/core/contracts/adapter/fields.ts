@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { FAULT_KINDS } from '../../ports/fault-kinds.js';
 import { CHANGE_STAGES } from '../../ports/membership.js';
-import type { Companion, Ties, Volume } from '../companions.js';
+import type { Companion, PostStart, Ties, Volume } from '../companions.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
 import type { ProgramNode } from '../program.js';
 import type {
@@ -151,7 +151,10 @@ export const SYSTEM_FIELDS: Fields = {
     testCommands: value({
       schema: z.union([z.boolean(), anyObject]),
       is: 'true, false or an object',
-      fields: { folder: FILE, machines: TEXTS, setUpEvent: FLAG } satisfies Record<keyof TestCommands, Field>,
+      fields: { folder: FILE, machines: TEXTS, setUpEvent: FLAG, areOptional: FLAG } satisfies Record<
+        keyof TestCommands,
+        Field
+      >,
     }),
     status: CODE,
     traceCheckers: CODE,
@@ -232,7 +235,24 @@ const TIES_FIELDS = {
     is: "an object such as { init: 'completed' }",
     items: oneOf('started', 'healthy', 'completed'),
   },
-  healthCheck: { schema: texts.min(1), is: 'a list of words' },
+  startsWithout: TEXTS,
+  healthCheck: { schema: texts.min(1).or(z.literal('image')), is: "a list of words, or 'image'" },
+  healthTimeoutMs: { schema: z.number().positive(), is: 'a number of milliseconds' },
+  postStart: {
+    ...LIST,
+    items: {
+      ...objectOf({
+        command: { schema: texts.min(1), is: 'a list of words' },
+        env: OBJECT,
+        user: TEXT,
+      } satisfies Record<keyof PostStart, Field>),
+      is: "an object such as { command: ['mkdir', '/data/a'] }",
+      required: ['command'],
+    },
+  },
+  restart: oneOf('on-failure', 'always'),
+  mayBeJob: FLAG,
+  address: { schema: z.ipv4(), is: "an address such as '10.20.0.11'" },
   volumes: {
     ...LIST,
     items: {
@@ -240,6 +260,7 @@ const TIES_FIELDS = {
         name: TEXT,
         path: { schema: z.string().regex(/^\/+[^/]/), is: 'an absolute path below /' },
         isReadOnly: FLAG,
+        holdsNoData: FLAG,
       } satisfies Record<keyof Volume, Field>),
       is: "an object such as { name: 'certs', path: '/certs' }",
       required: ['name', 'path'],

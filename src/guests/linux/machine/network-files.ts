@@ -1,6 +1,7 @@
+import { neighbourOf } from '../../../backends/ties/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ANY, ANY_IPV6, bytesOfHost, FAMILY } from '../sockets/addresses.js';
-import { GATEWAY, interfacesOf } from '../sockets/interfaces.js';
+import { gatewayOf, interfacesOf } from '../sockets/interfaces.js';
 import type { IpSocket } from '../sockets/ip-socket.js';
 import type { Sockets } from '../sockets/sockets.js';
 import { TCP_STATE } from '../sockets/tcp-info.js';
@@ -63,11 +64,11 @@ export const NETWORK_FILES: Readonly<Record<string, (machine: Machine) => string
       ' face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed',
       ...interfacesOf(address).map(({ name }) => `${name.padStart(6)}:${' 0'.repeat(16)}`),
     ]),
-  route: () =>
+  route: ({ address }) =>
     lines([
       'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
-      route(ANY, GATEWAY, 3, ANY),
-      route('10.0.0.0', ANY, 1, '255.255.255.0'),
+      route(ANY, gatewayOf(address), 3, ANY),
+      route(neighbourOf(address, 0), ANY, 1, '255.255.255.0'),
     ]),
   if_inet6: () => `${'1'.padStart(32, '0')} 01 80 10 80       lo\n`,
   ipv6_route: () => '',

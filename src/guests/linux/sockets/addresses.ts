@@ -1,4 +1,5 @@
 import { ANY, ANY_IPV6, isAny } from '../../../backends/sim/streams/wildcards.js';
+import { neighbourOf } from '../../../backends/ties/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ERROR } from '../errno.js';
 
@@ -17,7 +18,8 @@ const BYTES = { ipv4: 16, ipv6: 28, oldIpv6: 24 } as const;
 
 export const isIpv6 = (host: string): boolean => host.includes(':');
 export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === LOOPBACK_IPV6;
-export const isBroadcast = (host: string): boolean => host === '255.255.255.255' || host === '10.0.0.255';
+export const isBroadcast = (host: string, own: string): boolean =>
+  host === '255.255.255.255' || (host.endsWith('.255') && host === neighbourOf(own, 255));
 export const isMulticast = (host: string): boolean => /^2(2[4-9]|3\d)\./.test(host);
 
 export function isSame(one: Address, other: Address): boolean {

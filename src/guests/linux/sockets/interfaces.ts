@@ -1,10 +1,11 @@
 import { LOOPBACK } from '../../../backends/sim/streams/tcp.js';
+import { neighbourOf } from '../../../backends/ties/addresses.js';
 import { ERROR } from '../errno.js';
 import type { Answer } from '../wire/messages.js';
 import { ANY, bytesOfHost, FAMILY, integers, packName, viewOf } from './addresses.js';
 
 export const INDEX = { loopback: 1, own: 2 } as const;
-export const GATEWAY = '10.0.0.254';
+export const gatewayOf = (address: string): string => neighbourOf(address, address.endsWith('.254') ? 1 : 254);
 
 const FLAG = { up: 0x1, broadcast: 0x2, loopback: 0x8, running: 0x40, multicast: 0x1000, lowerUp: 0x10000 } as const;
 const WORKING = FLAG.up | FLAG.running | FLAG.lowerUp;
@@ -48,7 +49,7 @@ export function interfacesOf(address: string): readonly [loopback: Interface, ow
       address,
       prefixBits: 24,
       mask: '255.255.255.0',
-      broadcast: '10.0.0.255',
+      broadcast: neighbourOf(address, 255),
     },
   ];
 }

@@ -60,7 +60,11 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
     const address = parseName(name, this.family, isOldForm ? FAMILY.none : this.family);
     if (typeof address === 'number') return address;
     const { host, port } = address;
-    const isPossible = this.network.isOwn(host) || isBroadcast(host) || isMulticast(host) || this.value('bindsFreely');
+    const isPossible =
+      this.network.isOwn(host) ||
+      isBroadcast(host, this.network.host.address) ||
+      isMulticast(host) ||
+      this.value('bindsFreely');
     if (!isPossible && this.family === FAMILY.ipv4) return ERROR.EADDRNOTAVAIL;
     if (this.holdsPort || this.remote || (!isIpv6(host) && this.value('isOnlyIpv6'))) return ERROR.EINVAL;
     if (!isPossible) return ERROR.EADDRNOTAVAIL;

@@ -1,7 +1,8 @@
+import { neighbourOf } from '../../../backends/ties/addresses.js';
 import { ERROR } from '../errno.js';
 import type { Report } from '../wire/messages.js';
 import { bytesOfHost, FAMILY, hostOfBytes, integers, isLoopback, LOOPBACK_IPV6, viewOf } from './addresses.js';
-import { GATEWAY, INDEX, type Interface, interfacesOf } from './interfaces.js';
+import { gatewayOf, INDEX, type Interface, interfacesOf } from './interfaces.js';
 import type { Network } from './network.js';
 import { LEVEL } from './options.js';
 import { LinuxSocket, MESSAGE, POLL, type Reply, type State } from './socket.js';
@@ -89,7 +90,7 @@ function routeOf(
   );
   return withAttributes(head, {
     ...(target !== undefined && { 1: ipv4(target), 7: ipv4(address) }),
-    ...(hasGateway && { 5: ipv4(GATEWAY) }),
+    ...(hasGateway && { 5: ipv4(gatewayOf(address)) }),
     4: integers(index),
     15: integers(MAIN_TABLE),
   });
@@ -182,7 +183,9 @@ export class NetlinkSocket extends LinuxSocket {
     if (kind === KIND.getLink) return all.map(linkOf);
     if (kind === KIND.getAddress) return [...(hasIpv4 ? all.map(addressOf) : []), ...(hasIpv6 ? [IPV6_ADDRESS] : [])];
     if (kind !== KIND.getRoute) return this.refuseKind(kind);
-    return hasIpv4 ? [routeOf(undefined, 0, all[1], true), routeOf('10.0.0.0', 24, all[1], false)] : [];
+    return hasIpv4
+      ? [routeOf(undefined, 0, all[1], true), routeOf(neighbourOf(all[1].address, 0), 24, all[1], false)]
+      : [];
   }
 
   private find(kind: number, body: Buffer): Buffer | number {
@@ -194,7 +197,8 @@ export class NetlinkSocket extends LinuxSocket {
     if (kind !== KIND.getRoute || body.length < 20) return this.refuseKind(kind);
     if (body[0] !== FAMILY.ipv4) return ERROR.ENETUNREACH;
     const target = hostOfBytes(body.subarray(16, 20));
-    return routeOf(target, 32, all[isLoopback(target) ? 0 : 1], !isLoopback(target) && !target.startsWith('10.0.0.'));
+    const isNear = neighbourOf(target, 0) === neighbourOf(all[1].address, 0);
+    return routeOf(target, 32, all[isLoopback(target) ? 0 : 1], !isLoopback(target) && !isNear);
   }
 
   private refuseKind(kind: number): number {

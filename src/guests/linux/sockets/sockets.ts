@@ -36,7 +36,7 @@ export class Sockets {
     this.tcp = this.network.ports('tcp');
     this.udp = this.network.ports('udp');
     const { host } = this.network;
-    host.mailbox = (datagram, from) => deliver(this.udp, datagram, from !== host);
+    host.mailbox = (datagram, from) => deliver(this.udp, datagram, from !== host, host.address);
   }
 
   /** Tells the supervisor what has changed. */

@@ -285,7 +285,10 @@ export class TcpSocket extends IpSocket {
     const way = typeof target === 'number' ? target : this.wayTo(target);
     if (typeof way === 'number') return way;
     const { to, source, target: far } = way;
-    if (!to) return isMulticast(far.host) || isBroadcast(far.host) ? ERROR.ENETUNREACH : ERROR.EHOSTUNREACH;
+    if (!to)
+      return isMulticast(far.host) || isBroadcast(far.host, this.network.host.address)
+        ? ERROR.ENETUNREACH
+        : ERROR.EHOSTUNREACH;
     const error = this.holdAnyPort();
     if (error) return error;
     const near = { host: source, port: this.local.port };

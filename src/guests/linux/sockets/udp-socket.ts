@@ -50,12 +50,14 @@ function receiverOf(ports: Ports<UdpSocket>, way: Ends & { readonly isFromOutsid
 }
 
 /** Hands a datagram to the sockets that get it. False if there is none. */
-export function deliver(ports: Ports<UdpSocket>, datagram: Datagram, isFromOutside: boolean): boolean {
+export function deliver(ports: Ports<UdpSocket>, datagram: Datagram, isFromOutside: boolean, own: string): boolean {
   const { from, to } = datagram;
-  if (isBroadcast(to.host) || isMulticast(to.host)) {
+  if (isBroadcast(to.host, own) || isMulticast(to.host)) {
     const isMember = (socket: UdpSocket) => socket.groups.has(to.host);
     const hears = (socket: UdpSocket) =>
-      isBroadcast(to.host) || isMember(socket) || (socket.value('hearsAllGroups') === 1 && ports.all.some(isMember));
+      isBroadcast(to.host, own) ||
+      isMember(socket) ||
+      (socket.value('hearsAllGroups') === 1 && ports.all.some(isMember));
     for (const socket of willingFor(ports, datagram).filter(hears))
       if (isAny(socket.local.host) || socket.local.host === to.host) socket.take(datagram);
     return true;
@@ -217,7 +219,9 @@ export class UdpSocket extends IpSocket {
   }
 
   private wayOfDatagrams(target: Address): Way | number {
-    return isBroadcast(target.host) && !this.value('broadcasts') ? ERROR.EACCES : this.wayTo(target);
+    return isBroadcast(target.host, this.network.host.address) && !this.value('broadcasts')
+      ? ERROR.EACCES
+      : this.wayTo(target);
   }
 
   private transmit(to: Host | undefined, datagram: Datagram): void {
@@ -230,8 +234,8 @@ export class UdpSocket extends IpSocket {
     if (isSame(datagram.to, RESOLVER)) {
       const bytes = answerOfResolver(datagram.bytes, tcp.addresses);
       if (bytes) send(host, { from: RESOLVER, to: datagram.from, bytes });
-    } else if (isBroadcast(datagram.to.host) || isMulticast(datagram.to.host)) {
-      const hearsItself = isBroadcast(datagram.to.host) || this.value('hearsOwnMulticast');
+    } else if (isBroadcast(datagram.to.host, this.network.host.address) || isMulticast(datagram.to.host)) {
+      const hearsItself = isBroadcast(datagram.to.host, this.network.host.address) || this.value('hearsOwnMulticast');
       for (const address of new Set(tcp.addresses.values())) {
         if (address !== host.address || hearsItself) send(tcp.hostAt(host, address) as Host, datagram);
       }

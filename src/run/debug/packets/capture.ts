@@ -37,7 +37,6 @@ export class Capture {
   /** How many packets of each kind it has. */
   readonly counts: Record<Load['kind'], number> = { segment: 0, datagram: 0, message: 0 };
   private readonly file: number;
-  private readonly addresses: ReadonlyMap<string, string>;
   private readonly connections = new WeakMap<object, Connection>();
   private opened = 0;
   private readonly waiting: Entry[] = [];
@@ -51,8 +50,8 @@ export class Capture {
     nodes: readonly NodeId[],
     private readonly time: { readonly nowUs: Micros },
     companions: readonly MachineId[] = [],
+    private readonly addresses: ReadonlyMap<string, string> = addressesOf(nodes, companions),
   ) {
-    this.addresses = addressesOf(nodes, companions);
     this.file = openSync(path, 'w');
     writeFileSync(this.file, fileHead(this.addresses));
     // Wireshark counts its times from the first frame.

@@ -31,7 +31,11 @@ export function packetsLook(path: string, print: (line: string) => void): Look {
       },
     },
     onStart(replay) {
-      capture = writing('--pcap', path, () => new Capture(path, [...replay.nodes.keys()], replay, replay.companions));
+      capture = writing(
+        '--pcap',
+        path,
+        () => new Capture(path, [...replay.nodes.keys()], replay, replay.companions, replay.addresses),
+      );
       replay.tap(capture.wiretap);
     },
     atMoment() {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
+import { fixedAddresses } from '../../../../src/backends/ties/addresses.js';
 import { tiedMachines } from '../../../../src/backends/ties/machines.js';
 import { requireOrder, startInOrder } from '../../../../src/backends/ties/start-order.js';
 import { ownedVolumes } from '../../../../src/backends/ties/volume-owners.js';
@@ -33,6 +34,8 @@ async function starts(all: Machines, does: Record<string, { ends?: number; code?
       },
       exitCodeOf: (id) => (isPast(id, does[id]?.ends) ? (does[id]?.code ?? 0) : undefined),
       lastLines: (id) => `the log of ${id}`,
+      healthCheckOf: (id) => (id === 'n1' ? { command: ['ping'], patienceMs: 9000 } : undefined),
+      onNote() {},
       programs: {
         start(id, { onOutput, onEnd }) {
           onOutput('stderr', Buffer.from('no leader\n'));
@@ -61,6 +64,30 @@ describe('the first starts', () => {
       n1: 2,
       client: 5,
     });
+  });
+
+  it('go on without a job that has failed, unless some machine requires it', async () => {
+    const [dependsOn, does] = [{ init: 'completed' } as const, { init: { ends: 2, code: 1 } }];
+    const machines: Machines = { init: {}, n1: { dependsOn, startsWithout: ['init'] } };
+    expect(await starts(machines, does)).toEqual({ init: 0, n1: 2 });
+    await expect(starts({ ...machines, n2: { dependsOn } }, does)).rejects.toThrow('the job init ended with 1');
+  });
+
+  it("wait for an image's own check as long as that says, and not if it has none", async () => {
+    const own = { healthCheck: 'image' } as const;
+    const machines: Machines = {
+      n1: own,
+      n2: own,
+      a: { dependsOn: { n1: 'healthy' } },
+      b: { dependsOn: { n2: 'healthy' } },
+    };
+    expect(await starts(machines, { n1: { heals: 8 } })).toMatchObject({ a: 8, b: 0 });
+  });
+
+  it('fail with a command that follows a start', async () => {
+    await expect(starts({ n1: { postStart: [{ command: ['hook'] }] } })).rejects.toThrow(
+      '`hook`, which follows the start of n1, ended with 7',
+    );
   });
 
   it('wait for no node that a smaller cluster lacks', async () => {
@@ -130,4 +157,24 @@ it.each([
 ])('an adapter with wrong ties is refused (%#)', (ties, message) => {
   const node = { image: 'redis:7', perNode: { n1: ties as Ties } };
   expect(() => defineSystem({ name: 'mine', node, testCommands: true })).toThrow(message);
+});
+
+describe('fixed addresses', () => {
+  const n1 = { address: '10.1.2.253' };
+
+  it('leave free ones of their network to the other machines', () => {
+    expect([...(fixedAddresses(machinesOf({ n2: {}, n1 }), ['more'])?.values() ?? [])]).toEqual([
+      '10.1.2.252',
+      '10.1.2.253',
+      '10.1.2.251',
+    ]);
+  });
+
+  it.each([
+    ['10.1.2.253', 'is also that of n1'],
+    ['10.2.2.2', 'lies outside 10.1.0.0/16'],
+    ['10.1.2.255', 'is reserved'],
+  ])('cannot have %s, which %s', (address, why) => {
+    expect(() => fixedAddresses(machinesOf({ n1, n2: { address } }), [])).toThrow(why);
+  });
 });

@@ -2,13 +2,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { SdkMessage } from '../../../../src/backends/assertions/messages.js';
-import { SimDisk } from '../../../../src/backends/sim/disk.js';
-import { World } from '../../../../src/backends/sim/world.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { GuestProgram } from '../../../../src/guests/guest.js';
 import type { GuestWorld } from '../../../../src/guests/hosting/guest-world.js';
-import { Outlets } from '../../../../src/guests/hosting/outlets.js';
+import { sdkToolsOf } from '../../../../src/guests/hosting/sdk-tools.js';
 import { simBackend } from '../../../../src/guests/sim-backend.js';
 import { SdkReports } from '../../../../src/run/judge/sdk-reports.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
@@ -54,15 +52,16 @@ describe.skipIf(await lacksSupervisor())("a Linux program's assertions", () => {
   });
 });
 
-describe("an image with Antithesis's library", () => {
+describe("an image with Antithesis's library, in a schedule from before Assay replaced that", () => {
   function checkAfter(...messages: SdkMessage[]) {
-    const [root, world, reports] = [temporaryFolder(), new World(), new SdkReports(() => {})];
+    const [root, reports] = [temporaryFolder(), new SdkReports(() => {})];
     mkdirSync(join(root, 'usr/lib'), { recursive: true });
     writeFileSync(join(root, 'usr/lib/libvoidstar.so'), '');
-    const cluster = { world, options: { onSdk: reports.receive } } as GuestWorld;
-    new Outlets(cluster, { id: 'n1', disk: new SimDisk(world, new Random(1)), situation: () => ({}) }, 0, {
-      root,
-    } as GuestProgram).close();
+    sdkToolsOf(
+      'n1',
+      { root } as GuestProgram,
+      { onSdk: reports.receive, replacesSdkLibrary: false } as GuestWorld['options'],
+    );
     for (const message of messages) reports.receive(0, 'n1', message);
     return reports.checks();
   }

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import type { Programs } from '../../../../src/core/ports/programs.js';
-import { StopFaults } from '../../../../src/run/commands/stop-faults.js';
+import { chore } from '../../../../src/run/commands/chore.js';
 
-/** Installs the script for each of these numbers of seconds that its program takes. Returns how the programs ended. */
-async function installs(...seconds: number[]): Promise<string[]> {
+/** Runs a chore for each of these numbers of seconds that its program takes. Returns how the programs ended. */
+async function chores(...seconds: number[]): Promise<string[]> {
   const world = new World(undefined, true);
   const clock = new HarnessClock(world);
   const ends: string[] = [];
@@ -20,17 +20,12 @@ async function installs(...seconds: number[]): Promise<string[]> {
     };
     return { write() {}, kill };
   };
-  const stopFaults = new StopFaults({ start }, clock, async () => {});
   await world.run(async () => {
-    for (const _ of seconds) await stopFaults.install('n1');
+    for (const _ of seconds) await chore({ start }, clock, 'n1', ['sync']);
   }, new AbortController().signal);
   return ends;
 }
 
 it('a chore that overruns is killed', async () => {
-  expect(await installs(60)).toEqual(['killed']);
-});
-
-it('a script that commands count on is installed again although its machine is paused for a minute', async () => {
-  expect(await installs(1, 60)).toEqual(['exited', 'exited']);
+  expect(await chores(60)).toEqual(['killed']);
 });

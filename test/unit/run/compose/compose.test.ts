@@ -136,9 +136,18 @@ describe('a service', () => {
 
   it('has every attribute named that the adapter lacks', () => {
     const { leftOut } = only(
-      'cap_add: [A]\nx-mine: 1\ndeploy: { resources: {} }\nnetworks: { n: { ipv4_address: 10.0.0.2 } }',
+      'cap_add: [A]\nx-mine: 1\ndeploy: { resources: {} }\nnetworks: { n: { priority: 1 } }\ninit: true\nhealthcheck: { start_interval: 1s }\nvolumes: [{ type: volume, target: /a, volume: { nocopy: true } }]',
     );
-    expect(leftOut).toEqual(['cap_add', 'deploy.resources', 'fixed addresses: use host names instead']);
+    expect(leftOut).toEqual([
+      'cap_add',
+      'init',
+      'networks.priority',
+      'deploy.resources',
+      'healthcheck.start_interval',
+      'volumes.volume.nocopy',
+    ]);
+    const file = 'services: { a: { image: i } }\nmodels: {}\nvolumes: { v: { external: true } }';
+    expect(cluster(file).leftOut).toEqual(['models', 'volumes.v.external']);
   });
 
   it('merges with what it extends, includes and overrides', () => {
@@ -266,6 +275,36 @@ describe('the nodes', () => {
   });
 });
 
+describe('without an adapter', () => {
+  const image = 'i';
+  const series = (name: string) => Object.fromEntries([1, 2, 3].map((n) => [name + n, { image, volumes: ['/data'] }]));
+
+  it('the servers are all lasting services that are no clients, with the cluster first', () => {
+    const services = {
+      gateway: { image },
+      ...series('zero'),
+      ...series('alpha'),
+      check: { image },
+      'db-init': { image },
+      'id-generator': { image, expose: [80] },
+      tracer: { image, labels: ['com.antithesis.exclude_from_faults=kill'] },
+    };
+    expect(cluster(JSON.stringify({ services })).servers.join()).toBe(
+      'zero1,zero2,zero3,gateway,alpha1,alpha2,alpha3,id-generator',
+    );
+  });
+
+  it('a server without data does not cost the others their disk faults', () => {
+    const compose = folderWith({
+      'compose.yml': JSON.stringify({ services: { ...series('db'), gateway: { image } } }),
+    });
+    expect(withOptions(composeSystem, { compose, services: 'db1,db2,db3,gateway' }).node).toMatchObject({
+      dataFolder: '/data',
+      perNode: { n4: { dataFolder: '/assay/data' } },
+    });
+  });
+});
+
 describe('the ties', () => {
   const image = 'i';
   const healthcheck = { test: ['CMD', 'ok'] };
@@ -295,12 +334,15 @@ describe('the ties', () => {
     });
   });
 
-  it('wait only for the start of a service whose health check is in its image, and say so', () => {
+  it('wait only for the start of a service whose health check is turned off, and say so', () => {
     expect(
-      tiesOf({ db: { image }, app: { image, depends_on: { db: { condition: 'service_healthy' } } } }),
+      tiesOf({
+        db: { image, healthcheck: { test: ['NONE'] } },
+        app: { image, depends_on: { db: { condition: 'service_healthy' } } },
+      }),
     ).toMatchObject({
       app: { dependsOn: { n1: 'started' } },
-      leftOut: ['waiting until db is healthy: the files have no check for it (app)'],
+      leftOut: ['waiting until db is healthy: its check is turned off (app)'],
     });
   });
 
@@ -327,6 +369,14 @@ describe('the ties', () => {
     });
   });
 
+  it("share a folder that holds no node's data, although Git has a file in it", () => {
+    const services = { db: { image, scale: 2, volumes: ['./ready:/ready', '/own'] } };
+    expect(tiesOf(services, { 'ready/DO_NOT_REMOVE': '' })).toMatchObject({
+      n2: { volumes: [{ name: 'host-ready', holdsNoData: true }] },
+      lacks: [],
+    });
+  });
+
   it('share a folder of reports also if an earlier `docker compose up` has filled it', () => {
     const service = { image, volumes: ['./out:/var/report'] };
     expect(tiesOf({ db: { image }, a: service, b: service }, { 'out/old.bin': '\0' })).toMatchObject({
@@ -337,15 +387,15 @@ describe('the ties', () => {
 
   it.each([
     [{ db: { image, scale: 2, volumes: ['d:/data'] } }, 'that nodes share d: each has a disk of its own'],
-    [{ db: { image, post_start: [{ command: 'x' }] } }, 'post_start'],
+    [{ db: { image, pid: 'host' } }, 'pid'],
     [
       { db: { image }, n4: { image } },
       'the service n4: only a node may have the name n4. Add it to --services, or rename it',
     ],
     [{ db: { image }, job: { command: 'x' } }, 'the service job: it has no image that Assay can get'],
     [
-      { db: { image, networks: { n: { ipv4_address: '10.0.0.2' } } }, app: { image, command: '--to 10.0.0.2:80' } },
-      'fixed addresses that the services use: use host names instead (db)',
+      { db: { image, networks: { n: { ipv6_address: 'fd00::2' } } }, app: { image, command: '--to [fd00::2]:80' } },
+      'the address fd00::2, which is of IPv6: use a host name instead (db)',
     ],
   ])('of %j lack %s', (services, line) => {
     expect(tiesOf(services).lacks).toEqual([line]);
@@ -382,6 +432,8 @@ describe('a file', () => {
   it.each([
     ['services:\n\ta:\n\t\timage: i', 'line 2: Tabs are not allowed'],
     ['services:\n  a:\n    ports: [http]', 'line 3: services.a.ports.0: has "http", which is not a port'],
+    ['services:\n  a:\n    restart: often', 'line 3: services.a.restart: must be no, always'],
+    ['services:\n  a:\n    post_start: [{}]', 'line 3: services.a.post_start.0.command'],
     ['services:\n  a:\n    command: a "b', 'line 3: services.a.command: has an unclosed quote'],
     ['services:\n  a:\n    image: ${TAG:?choose one}', 'line 3 needs the variable TAG: choose one'],
     ['services:\n  a:\n    image: ${A/b}', 'line 3: ${A/b} is no variable'],
@@ -411,6 +463,7 @@ describe('the adapter', () => {
   it.each([
     [{ command: 's --data-dir /d --backup-to /backups', volumes: ['b:/backups'] }, "dataFolder: '/d'", false],
     [{ command: 's --dbpath=/data/db', volumes: ['b:/data'] }, "dataFolder: '/data'", false],
+    [{ command: 's -db-path=/d/all.db' }, "dataFolder: '/d'", false],
     [{ environment: { METADATA_DIR: '/m' }, volumes: ['b:/exports'] }, "dataFolder: '/exports'", true],
     [{ command: 's --metrics-port 9100 --client-port 7000', ports: ['9100', '7000'] }, 'clientPort: 7000', false],
     [{ environment: { METRICS_ADDR: '0.0.0.0:9100' }, ports: ['9100', '7000'] }, 'clientPort: 7000', true],

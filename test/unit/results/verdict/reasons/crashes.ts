@@ -48,7 +48,6 @@ export function commandAfterRemoval(isHealed: boolean, code = 1) {
       places: 1,
       record: (event) => events.push(event),
       onLine() {},
-      envOf: () => ({}),
     });
     const removal = { kind: 'remove-member', nodes: ['n1'], wipe: false } as const;
     load.start({ name: 'main/anytime_a', role: 'anytime_', machine: 'n1', path: '/a' });
@@ -88,6 +87,7 @@ export const OF_CRASHES = {
   traitor: { hit: after(go('no'), 2, {}, turns('n1')), nearMiss: after(go('no'), 2, {}, turns('n2')) },
   'node-taken-away': { hit: commandAfterRemoval(false), nearMiss: commandAfterRemoval(true) },
   'companion-exit': { hit: after([], 1, { isCompanion: true }), nearMiss: after([], 139, { isCompanion: true }) },
+  restarted: { hit: after([], 1, { mayRestart: true }), nearMiss: after(go('no'), 2, { mayRestart: true }) },
   'ended-from-outside': { hit: after([], 137), nearMiss: after([], 139) },
   'never-ready': {
     hit: after(['usage'], 2, { hasAnswered: false }),

@@ -1,0 +1,86 @@
+import type { Ties } from '../../core/contracts/companions.js';
+import type { Excuse } from '../../core/history/events.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Situation } from '../crashes/rule.js';
+import { Patience, type PatienceTime } from '../patience.js';
+
+/** The pause before a restart doubles, as in Docker. It stops sooner, so that a node is back soon after a heal. */
+const PAUSE_US = { first: 100_000, most: 1_600_000 } as const;
+
+/** How long a command may give up again and again while no fault is in force, unless `--start-timeout` is longer. */
+const LIMIT_MS = 30_000;
+
+/** A node without a port is up after this time. One that ends sooner was started wrongly. */
+export const PORTLESS_US: Micros = 2_000_000;
+
+interface Ports extends PatienceTime {
+  readonly isSettingUp: () => boolean;
+  readonly startTimeoutMs?: number | undefined;
+}
+
+/** Decides what follows when a machine's command ends by itself: see `restart` and `mayBeJob` of {@link Ties}. */
+export class Restarts {
+  /** The code with which a node has ended as a job. From then on, it idles. */
+  exitCodeOfJob: number | undefined;
+  private isUp = false;
+  private hasListened = false;
+  /** Present from a restart until the machine is up. */
+  private tries: { pauseUs: Micros; readonly patience: Patience; readonly last: Patience } | undefined;
+
+  constructor(
+    private readonly ties: Pick<Ties, 'restart' | 'mayBeJob'>,
+    private readonly ports: Ports,
+  ) {}
+
+  /** Whether to wait on for the machine: it will soon come up, or crash. */
+  get isTrying(): boolean {
+    return this.tries?.last.isOver() === false;
+  }
+
+  get mayBeJob(): boolean {
+    return this.ties.mayBeJob === true && !this.hasListened;
+  }
+
+  started(): void {
+    this.isUp = false;
+  }
+
+  /** Call it whenever the machine is seen to be up. */
+  cameUp(listens: boolean): void {
+    this.isUp = true;
+    this.hasListened ||= listens;
+    if (!this.ports.isSettingUp()) this.tries = undefined;
+  }
+
+  /** What the rule for crashes must know about an end with this code. */
+  situationOf(exitCode: number | undefined): Pick<Situation, 'mayRestart' | 'isCompanion'> {
+    const { restart } = this.ties;
+    const isAsked = exitCode === 0 ? restart === 'always' && !this.mayBeJob : Boolean(restart);
+    const isStarting = (!this.isUp || this.ports.isSettingUp()) && !this.tries?.patience.isOver();
+    return { ...(isAsked && isStarting && { mayRestart: true }), ...(this.mayBeJob && { isCompanion: true }) };
+  }
+
+  /** Whether a node's command has done its job, so that there is nothing to judge. */
+  isDone(exitCode: number | undefined): boolean {
+    return exitCode === 0 && this.mayBeJob;
+  }
+
+  /** The pause after which the machine starts again, with its command or to idle. Undefined: it stays down. */
+  pauseAfter(exitCode: number | undefined, excuse: Excuse | undefined): Micros | undefined {
+    const { ports } = this;
+    if (excuse !== 'restarted') {
+      this.tries = undefined;
+      if (!this.mayBeJob || !(exitCode === 0 || excuse === 'companion-exit')) return undefined;
+      this.exitCodeOfJob = exitCode ?? 1;
+      return 0;
+    }
+    const limitMs = Math.max(LIMIT_MS, ports.startTimeoutMs ?? 0);
+    if (this.tries) this.tries.pauseUs = Math.min(PAUSE_US.most, 2 * this.tries.pauseUs);
+    this.tries ??= {
+      pauseUs: PAUSE_US.first,
+      patience: new Patience(ports, limitMs),
+      last: new Patience(ports, 2 * limitMs),
+    };
+    return this.tries.pauseUs;
+  }
+}

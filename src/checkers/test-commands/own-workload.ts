@@ -1,0 +1,57 @@
+import type { RunEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+
+export const OWN_WORKLOAD = "the machines' own commands";
+
+/** The evidence of a run without test commands. Assay sees no operations there, only signs that a workload runs. */
+export class OwnWorkload {
+  private answers = 0;
+  private hasFaultBegun = false;
+  private isHealed = false;
+  private hasSign = false;
+  private hasSignSinceFault = false;
+
+  /** @param seesAnswers whether {@link answered} is called */
+  constructor(private readonly seesAnswers: boolean) {}
+
+  /** Whether the first answer is still to be seen. */
+  get isAwaited(): boolean {
+    return this.seesAnswers && this.answers === 0;
+  }
+
+  /** Call it when a node writes to a companion. */
+  answered(): void {
+    this.answers++;
+    this.sawSign();
+  }
+
+  observe(event: RunEvent): void {
+    this.hasFaultBegun ||= event.kind === 'fault';
+    this.isHealed ||= event.kind === 'phase' && event.phase === 'recovery';
+    if (event.kind === 'assertion') this.sawSign();
+  }
+
+  doubts(): string[] {
+    if (!this.seesAnswers || (this.hasFaultBegun ? this.hasSignSinceFault : this.hasSign)) return [];
+    return [
+      `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered a companion, and no new assertion was reached. ` +
+        'Keep the workload running and out of --services, or write a client: `assay new system NAME --compose FILE`',
+    ];
+  }
+
+  warnings(hasAssertions: boolean): string[] {
+    if (!hasAssertions) return ['There are no test commands, and no assertion came true, so only crashes were judged.'];
+    return this.seesAnswers || this.hasSign
+      ? []
+      : ['There are no test commands, and only the simulator sees whether a workload runs.'];
+  }
+
+  describe(): string {
+    return `${OWN_WORKLOAD} as the workload${this.seesAnswers ? `, with ${count(this.answers, 'answer')} from nodes` : ''}`;
+  }
+
+  private sawSign(): void {
+    this.hasSign = true;
+    this.hasSignSinceFault ||= this.hasFaultBegun && !this.isHealed;
+  }
+}

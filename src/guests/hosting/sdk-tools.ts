@@ -1,0 +1,22 @@
+import { lstatSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { SDK_LIBRARY, STOP_FAULTS } from '../../backends/assertions/sdk-files.js';
+import type { MachineId } from '../../core/ports/programs.js';
+import type { GuestProgram, Tool } from '../guest.js';
+import { realPath } from '../image/root.js';
+import type { GuestWorld } from './guest-world.js';
+
+/** The tools that a machine needs for Antithesis's format, by their paths there. */
+export function sdkToolsOf(
+  id: MachineId,
+  { root }: GuestProgram,
+  { onSdk, runsCommands, replacesSdkLibrary }: GuestWorld['options'],
+): Record<string, Tool> {
+  if (!onSdk || root === undefined) return {};
+  const tools: Record<string, Tool> = runsCommands ? { [STOP_FAULTS]: 'stop-faults' } : {};
+  const library = posix.join(realPath({ folder: root }, posix.dirname(SDK_LIBRARY)), posix.basename(SDK_LIBRARY));
+  if (!lstatSync(join(root, library), { throwIfNoEntry: false })) return tools;
+  if (replacesSdkLibrary) tools[library] = 'voidstar';
+  else onSdk(0, id, { kind: 'has-library', isOfHost: root === '/' });
+  return tools;
+}

@@ -1,0 +1,28 @@
+import type { Clock } from '../../core/ports/clock.js';
+import type { MachineId, Programs } from '../../core/ports/programs.js';
+import { chore } from './chore.js';
+
+const PATH = '/tmp/.assay-stop-faults';
+const INSTALL = ['/bin/sh', '-c', `printf %s "$1" >${PATH} && chmod 755 ${PATH}`, 'sh', '#'];
+
+/**
+ * Makes the calls with which older releases installed a script for `$ANTITHESIS_STOP_FAULTS`. Nothing uses the file, but
+ * the schedules of then need the time and the random draws that this took.
+ */
+export class FormerInstalls {
+  readonly machines = new Set<MachineId>();
+  /** No command starts on these. A machine that restarts twice in a short time is here twice. */
+  readonly busy: MachineId[] = [];
+
+  constructor(
+    private readonly programs: Pick<Programs, 'start'>,
+    private readonly clock: Clock,
+  ) {}
+
+  async repeatOn(machine: MachineId): Promise<void> {
+    this.machines.add(machine);
+    this.busy.push(machine);
+    await chore(this.programs, this.clock, machine, INSTALL);
+    this.busy.splice(this.busy.indexOf(machine), 1);
+  }
+}

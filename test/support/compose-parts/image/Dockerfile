@@ -1,0 +1,3 @@
+FROM scratch
+COPY root /
+HEALTHCHECK CMD ["/bin/bash", "-c", "[ -e /marks/healthy ]"]
