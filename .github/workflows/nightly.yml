@@ -11,47 +11,11 @@ on:
 permissions:
   contents: read
 
-jobs:
-  # Failures of earlier nights come first: a replay takes seconds.
-  replay:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-          cache: npm
-      - run: npm ci
-      - uses: actions/cache/restore@v5
-        with:
-          path: failures
-          key: failures-${{ github.run_id }}
-          restore-keys: failures-
-      - name: Repeat the failures of earlier nights
-        run: |
-          mkdir -p failures
-          failed=0
-          for run in failures/*/; do
-            [ -f "$run/run.json" ] || continue
-            if npx --no assay replay "$run"; then
-              rm -r "$run"
-            else
-              failed=1
-              echo "::error title=Not valid yet::$(basename "$run")"
-            fi
-          done
-          exit "$failed"
-      - name: Keep those that are not valid yet
-        if: ${{ !cancelled() }}
-        uses: actions/cache/save@v5
-        with:
-          path: failures
-          key: failures-${{ github.run_id }}-repeated
+# Two nights at once would each save the bugs without those of the other.
+concurrency: nightly
 
+jobs:
   certify:
-    needs: replay
-    if: ${{ !cancelled() }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
@@ -65,7 +29,14 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npx --no assay certify raft --backend sim,docker --profile standard --seed "$SEED" --shard ${{ matrix.part }}/4
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
+      - run: npx --no assay certify raft --backend sim,docker --profile standard --bugs bugs --seed "$SEED" --shard ${{ matrix.part }}/4
         env:
           SEED: ${{ inputs.seed || github.run_number }}
       - if: ${{ !cancelled() }}
@@ -88,38 +59,31 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
       - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: parts
-      - name: Merge the parts
-        shell: bash
-        run: npx --no assay merge parts | tee verdict.txt
-      - name: Summary and annotations
-        if: ${{ !cancelled() }}
-        run: |
-          { echo '```'; cat verdict.txt; echo '```'; } >> "$GITHUB_STEP_SUMMARY"
-          cat results/*-certify-*/campaign.json | jq -r '
-            def escaped: gsub("%"; "%25") | gsub("\r"; "%0D") | gsub("\n"; "%0A");
-            [.runs[] | select(.verdict != "valid")][:10][]
-            | "::error title=\(.title | escaped | gsub(":"; "%3A") | gsub(","; "%2C"))::\(.headline | escaped)"'
-      - if: ${{ !cancelled() }}
-        uses: actions/cache/restore@v5
-        with:
-          path: failures
-          key: failures-${{ github.run_id }}-repeated
-      - name: Keep the failures for the next night
-        if: ${{ !cancelled() }}
-        run: |
-          mkdir -p failures
-          for id in $(cat results/*-certify-*/campaign.json | jq -r '[.runs[] | select(.verdict == "invalid") | .runId][:20][]'); do
-            mkdir -p "failures/$id" && cp "results/$id/run.json" "failures/$id/"
-          done
+      - run: npx --no assay merge parts --bugs bugs
       - if: ${{ !cancelled() }}
         uses: actions/cache/save@v5
         with:
-          path: failures
-          key: failures-${{ github.run_id }}-all
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+      - name: Summary, list and archives
+        if: ${{ !cancelled() }}
+        run: |
+          cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+          npx --no assay serve --static
+          npx --no assay replay bugs --pack results/archives --results "$RUNNER_TEMP/replays" || [ $? -le 2 ]
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:

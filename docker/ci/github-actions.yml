@@ -1,8 +1,10 @@
-# Copy to .github/workflows/certify.yml and replace NAME by your system.
+# Copy to .github/workflows/assay.yml. Replace NAME by your system, and BUILD by the command that builds it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
+# The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. GitHub drops a cache after seven days without use.
 # For images and programs built for arm64, write `runs-on: ubuntu-24.04-arm`.
-name: Certify
+name: Assay
 on:
+  pull_request:
   workflow_dispatch:
   schedule:
     - cron: '17 2 * * *'
@@ -10,10 +12,38 @@ on:
 permissions:
   contents: read
 
+# Two nights at once would each save the bugs without those of the other.
+concurrency: assay-${{ github.ref }}
+
 jobs:
-  certify:
+  replay:
+    if: github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: BUILD
+      - name: Allow the simulator its user namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
+      - if: hashFiles('bugs/nights.json') != ''
+        run: npx --no assay replay bugs
+
+  hunt:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -25,9 +55,18 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npx --no assay certify NAME --backend docker --profile standard --seed "$SEED" --shard ${{ matrix.part }}/4
-        env:
-          SEED: ${{ github.run_number }}
+      - run: BUILD
+      - name: Allow the simulator its user namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
+      # A part's verdict does not fail it: `assay merge` gives the one that counts.
+      - run: npx --no assay hunt NAME --backend sim --bugs bugs --budget 30m --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.part }}/4 || [ $? -le 2 ]
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
@@ -38,8 +77,8 @@ jobs:
           retention-days: 30
 
   verdict:
-    needs: certify
-    if: ${{ !cancelled() }}
+    needs: hunt
+    if: ${{ !cancelled() && github.event_name != 'pull_request' }}
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v6
@@ -48,25 +87,38 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      - run: BUILD
+      - name: Allow the simulator its user namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
       - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: parts
-      - name: Merge the parts
-        shell: bash
-        run: npx --no assay merge parts | tee verdict.txt
-      - name: Summary and annotations
+      - run: npx --no assay merge parts --bugs bugs
+      - if: ${{ !cancelled() }}
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+      - name: Summary, list and archives
         if: ${{ !cancelled() }}
         run: |
-          { echo '```'; cat verdict.txt; echo '```'; } >> "$GITHUB_STEP_SUMMARY"
-          cat results/*-certify-*/campaign.json | jq -r '
-            def escaped: gsub("%"; "%25") | gsub("\r"; "%0D") | gsub("\n"; "%0A");
-            [.runs[] | select(.verdict != "valid")][:10][]
-            | "::error title=\(.title | escaped | gsub(":"; "%3A") | gsub(","; "%2C"))::\(.headline | escaped)"'
+          cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+          npx --no assay serve --static
+          npx --no assay replay bugs --pack results/archives --results "$RUNNER_TEMP/replays" || [ $? -le 2 ]
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
-          name: certification
+          name: night
           path: |
             results/
             !results/latest

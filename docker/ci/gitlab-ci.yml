@@ -1,24 +1,50 @@
-# Copy into .gitlab-ci.yml and replace NAME by your system. For runs in Docker, add the service that `assay docs ci` shows.
+# Copy into .gitlab-ci.yml, and add a schedule. Replace NAME by your system, and BUILD by the command that builds it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
-certify:
+# The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. Several runners need a distributed cache.
+#
+# The simulator needs user namespaces, a /proc of its own and ptrace. A job cannot ask for these, so give the tag `assay` to a
+# runner whose config.toml has:
+#   [runners.docker]
+#     privileged = true
+# `security_opt = ["seccomp=unconfined", "apparmor=unconfined"]` alone leaves /proc masked. On GitLab.com, remove the tag.
+.assay:
   image: node:24
+  tags: [assay]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+  cache:
+    key: assay-bugs
+    paths: [bugs/*.json, bugs/*/*.json]
+    policy: pull
+  before_script:
+    - npm ci
+    - BUILD
+
+hunt:
+  extends: .assay
   parallel: 4
   script:
-    - npm ci
-    - npx --no assay certify NAME --backend sim --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --results "part-$CI_NODE_INDEX"
+    # A part's verdict does not fail it: `assay merge` gives the one that counts.
+    - npx --no assay hunt NAME --backend sim --bugs bugs --budget 30m --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --results "part-$CI_NODE_INDEX" || [ $? -le 2 ]
   artifacts:
     when: always
     paths: [part-*/]
 
 verdict:
-  image: node:24
+  extends: .assay
   stage: .post
   when: always
+  resource_group: assay-bugs
+  cache:
+    policy: pull-push
+    when: always
   script:
-    - npm ci
-    - npx --no assay merge part-*
+    - npx --no assay merge part-* --bugs bugs || verdict=$?
+    - npx --no assay serve --static
+    - npx --no assay replay bugs --pack results/archives --results replays || [ $? -le 2 ]
+    - exit "${verdict:-0}"
   artifacts:
     when: always
     paths: [results/]
     reports:
-      junit: results/*-certify-*/junit.xml
+      junit: results/*-hunt-*/junit.xml

@@ -1,32 +1,50 @@
-# Replace IMAGE by an image with Node and your project in /app, NAME by your system, and CLAIM by a volume claim that all
-# nodes of the Kubernetes cluster can write (ReadWriteMany). Afterwards, in a pod with the same volume:
-#   npx --no assay merge /results/part-*
+# Replace IMAGE by an image with Node, a C compiler and your built project in /app, NAME by your system, and CLAIM by a volume
+# claim that all nodes of the Kubernetes cluster can write (ReadWriteMany). If the image has no .git, set ASSAY_COMMIT in it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
+#
+# The volume keeps the bugs in bugs/, and each night in a folder of its own, with index.html and archives/. Start a night with
+# `kubectl create -f`, or make this the `jobTemplate` of a CronJob.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: certify
+  generateName: assay-
 spec:
   completionMode: Indexed
   completions: 8
   parallelism: 8
-  # Only a failure of the harness fails a pod. A verdict does not: `assay merge` gives the one that counts.
   # A part that failed is not started again, and the others go on. Needs Kubernetes 1.29 or newer.
   backoffLimitPerIndex: 0
   template:
     spec:
       restartPolicy: Never
       containers:
-        - name: certify
+        - name: hunt
           image: IMAGE
           workingDir: /app
+          # The simulator needs user namespaces, a /proc of its own and ptrace. Where pods may have `hostUsers: false`, it needs
+          # no privileges: give `procMount: Unmasked`, and the type `Unconfined` for `seccompProfile` and `appArmorProfile`.
+          securityContext:
+            privileged: true
+          env:
+            - name: JOB
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-name']" } }
+            - { name: VOLUME, value: /results }
+            - { name: PARTS, value: '8' }
           command: [sh, -c]
           args:
             - |
               # Without Assay, `npx --no` exits with 1, which would pass for a verdict below.
               npx --no assay list >/dev/null || exit 255
-              part=$((JOB_COMPLETION_INDEX + 1))
-              npx --no assay certify NAME --backend sim --seed 7 --shard "$part/8" --results "/results/part-$part" || [ $? -le 2 ]
+              night=$VOLUME/$JOB part=$((JOB_COMPLETION_INDEX + 1)) seed=$(echo "$JOB" | cksum | cut -d ' ' -f 1)
+              npx --no assay hunt NAME --backend sim --bugs "$VOLUME/bugs" --budget 30m --seed "$seed" --shard "$part/$PARTS" --results "$night/parts/$part"
+              mkdir -p "$night/ended/$part"
+              # The last part to end merges all, and its exit code is the verdict of the job.
+              [ "$(ls "$night/ended" | wc -l)" -eq "$PARTS" ] && mkdir "$night/results" || exit 0
+              npx --no assay merge "$night/parts" --results "$night/results"
+              verdict=$?
+              npx --no assay serve --static --results "$night/results"
+              npx --no assay replay "$VOLUME/bugs" --pack "$night/results/archives" --results "$night/replays"
+              exit "$verdict"
           volumeMounts:
             - { name: results, mountPath: /results }
       volumes:

@@ -2,6 +2,8 @@ import type { KeyObject } from 'node:crypto';
 import { renderCampaignHtml } from '../results/report/campaign-html.js';
 import { campaignJunit } from '../results/report/junit.js';
 import { renderLcov } from '../results/report/lcov.js';
+import { renderSummary } from '../results/report/summary-markdown.js';
+import { BUG_REPLAY } from '../results/store/bugs.js';
 import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../results/store/campaign-record.js';
 import { LCOV_FILE } from '../results/store/function-coverage.js';
 import { KNOWN_FILE, knownFailuresText } from '../results/store/known-failures.js';
@@ -10,6 +12,8 @@ import { changesSince } from '../results/verdict/causes.js';
 import { judge } from '../results/verdict/judge.js';
 import { offeredEntries, verdictWithout } from '../results/verdict/known.js';
 import { tallyOfLists } from '../results/verdict/tally.js';
+import { runsOfUnaccepted, withBugs } from '../results/verdict/with-bugs.js';
+import { enterNight } from './bugs/enter-night.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
 import type { Rules } from './strategy.js';
@@ -68,8 +72,9 @@ export function judgeCampaign(draft: CampaignRecord, rules: Rules, store: Result
   const judged = tally.filter(({ role, verdict }) => role !== 'replaced' || verdict !== 'unknown');
   const { verdict, evidence } = judge(judged, standard);
   const { finished } = standard;
-  const earlier = finished && draft.plan && !draft.shard ? earlierCampaign(store, draft.id, draft.command) : undefined;
-  return {
+  const earlier =
+    finished && draft.plan && !draft.shard && !draft.bugs ? earlierCampaign(store, draft.id, draft.command) : undefined;
+  const record = {
     ...counted,
     finished,
     verdict,
@@ -79,6 +84,7 @@ export function judgeCampaign(draft: CampaignRecord, rules: Rules, store: Result
     ...(evidence && { evidence }),
     ...(earlier && { since: changesSince(earlier, counted.runs) }),
   };
+  return withBugs(record, judged, standard);
 }
 
 /** Judges the runs so far, and writes the record as JSON, HTML and JUnit. Returns what it wrote. */
@@ -94,6 +100,7 @@ export function writeCampaign(
   if (rules.file) folder.write(rules.file.name, asJson(rules.file.of(record)));
   folder.write(CAMPAIGN_FILES.html, renderCampaignHtml(record));
   folder.write(CAMPAIGN_FILES.junit, campaignJunit(record));
+  folder.write(CAMPAIGN_FILES.summary, renderSummary(record));
   const lcov = record.functions && renderLcov(record.functions);
   if (lcov) folder.write(LCOV_FILE, lcov);
   return record;
@@ -110,14 +117,21 @@ export async function finishCampaign(
     signal,
   }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined; readonly signal?: AbortSignal },
 ): Promise<Campaign> {
+  let error: unknown;
+  if (draft.bugs && !draft.shard && draft.profile !== BUG_REPLAY)
+    error = await enterNight(folder, draft.bugs, () => judgeCampaign(draft, rules, store)).catch(
+      (thrown: unknown) => thrown,
+    );
   await explainFailures(draft, store, signal);
   const record = writeCampaign(folder, draft, rules, store);
-  const own = storedRunsOf({ ...record, caveats: undefined });
+  const [ofFirstBug] = record.bugs ? Object.values(runsOfUnaccepted(record.bugs)).flat() : [];
+  const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: undefined });
   for (const id of storedRunsOf(record)) if (!own.includes(id)) store.markAsExample(id);
-  const offered = record.proof ? [] : offeredEntries(record);
+  const offered = record.proof || record.bugs ? [] : offeredEntries(record);
   if (offered.length > 0) folder.write(KNOWN_FILE, knownFailuresText(offered));
   if (record.plan) await issueCertificate(folder, record, store.path, signKey);
-  return { record, folder: folder.path };
+  store.linkLatest(folder.path);
+  return { record, folder: folder.path, ...(error !== undefined && { error }) };
 }
 
 /** Sorts the runs by the plan, so that the record depends neither on their order of execution nor on their shards. */

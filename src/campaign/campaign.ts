@@ -11,11 +11,13 @@ import { episodesIn } from '../results/store/run-record.js';
 import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { decisiveVerdict } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
+import { hasUnacceptedBug } from '../results/verdict/with-bugs.js';
 import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
 import type { Progress } from '../run/record/progress.js';
 import { type Campaign, finishCampaign, judgeCampaign, writeCampaign } from './campaign-files.js';
 import type { CampaignEnvironment } from './environment.js';
+import { BugLedger } from './ledgers/bug-ledger.js';
 import { countKnown, enterKnown } from './ledgers/known-ledger.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
@@ -132,22 +134,20 @@ class Loop {
     this.spotChecks = new SpotChecks(budget);
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
     this.timekeeper = new Timekeeper(record, strategy, budget, environment, () => this.runsLeft);
-    this.ledger = record.search
-      ? new SearchLedger(folder, record, {
-          ...environment,
-          elapsedMs: this.elapsedMs,
-          budget,
-          headroom,
-          pool: this.pool,
-        })
+    const { bugs, shrinks } = environment;
+    const keeping = { ...environment, elapsedMs: this.elapsedMs, budget, headroom, pool: this.pool };
+    // With a folder of bugs, its ledger chooses what is shrunk.
+    const ledger = record.search
+      ? new SearchLedger(folder, record, { ...keeping, shrinks: shrinks && !bugs })
       : new ListingLedger(record, environment);
+    this.ledger = bugs ? new BugLedger(ledger, record, bugs, keeping) : ledger;
   }
 
   async run(): Promise<Campaign> {
     const { folder, record, strategy, environment } = this;
     record.finished = false;
     record.limits = environment.keptLimits;
-    enterKnown(record, environment.known, environment.catalogue);
+    enterKnown(record, environment);
     addTime(record, { assay: this.budget.spentMs() - (strategy.measuredMs ?? 0), measuring: strategy.measuredMs ?? 0 });
     this.write();
     environment.onBegun?.({
@@ -162,10 +162,13 @@ class Loop {
     await this.ledger.settle().finally(() => this.pool === environment.pool || this.pool.close());
     record.finished = !environment.signal.aborted && this.errors.length === 0 && !this.wrongInput.isHopeless();
     record.wallMs = this.elapsedMs();
-    const campaign = await finishCampaign(folder, record, strategy.rules, environment).catch((error: unknown) => {
-      this.errors.push(error);
-      return { record: judgeCampaign(record, strategy.rules, environment.store), folder: folder.path };
-    });
+    const campaign = await finishCampaign(folder, record, strategy.rules, environment).catch(
+      (error: unknown): Campaign => {
+        this.errors.push(error);
+        return { record: judgeCampaign(record, strategy.rules, environment.store), folder: folder.path };
+      },
+    );
+    if (campaign.error !== undefined) this.errors.push(campaign.error);
     if (this.errors.length === 0) {
       const error = this.wrongInput.error(record.search !== undefined);
       return error ? { ...campaign, error } : campaign;
@@ -205,11 +208,13 @@ class Loop {
     const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
     const peek: Peek = (request, onProgress = () => {}) => this.onPool(request, { onProgress });
+    if (this.ledger.begin) this.hasViolation = await this.ledger.begin();
     for await (const turn of strategy.turns(peek)) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
       const mayBegin = () =>
         turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
       await this.until(() => begun.length === 0 || mayBegin());
+      await this.confirmViolation();
       await this.shrinkUnless(() => this.budget.hasTime());
       if (this.isEnding() || (turn !== 'wait' && !(await this.begin(turn)))) return;
     }
@@ -221,6 +226,15 @@ class Loop {
     await this.until(() => this.begun.length === 0);
     await this.ledger.settle();
     this.write();
+  }
+
+  /** With `--fail-fast`, a violation ends the campaign only if shrinking does not show it to be an accepted bug. */
+  private async confirmViolation(): Promise<void> {
+    const { bugs } = this.record;
+    if (!bugs || !this.environment.failFast || !this.hasViolation) return;
+    await this.until(() => this.begun.length === 0);
+    await this.ledger.settle();
+    this.hasViolation = hasUnacceptedBug(bugs);
   }
 
   private isEnding(): boolean {
@@ -265,6 +279,7 @@ class Loop {
     await untilRoom();
     const fits = () =>
       turn.leaveOut ? budget.hasTimeFor(request.options, traits) : budget.admits(request.options, traits);
+    await this.confirmViolation();
     await this.shrinkUnless(fits);
     if (this.isEnding()) return false;
     if (!fits()) {

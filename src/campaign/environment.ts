@@ -1,4 +1,5 @@
 import type { KeyObject } from 'node:crypto';
+import type { BugFolder } from '../results/store/bug-folder.js';
 import type { CampaignLimits, CampaignRecord, FoundFailure, Shard } from '../results/store/campaign-record.js';
 import type { KnownFailures } from '../results/store/known-failures.js';
 import type { ResultsStore } from '../results/store/results.js';
@@ -11,6 +12,13 @@ import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary, Violation } from './run-summary.js';
 import type { BudgetOptions, TimeBudget } from './time-budget.js';
+
+export interface BugsToPlay extends BugFolder {
+  /** The options that the schedules get. Default: those that the campaign was given. */
+  readonly systemOptions?: RunRecord['options']['systemOptions'];
+  /** Whether the replays only ask if this build has any of the bugs, and end at the first that occurs. */
+  readonly bisects?: boolean | undefined;
+}
 
 export interface CampaignEnvironment extends BudgetOptions {
   readonly catalogue: Catalogue;
@@ -26,6 +34,8 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly keptLimits?: CampaignLimits | undefined;
   /** Failures that are counted, but neither end nor fail the campaign. */
   readonly known?: KnownFailures | undefined;
+  /** Bugs that are replayed first. A campaign that is no shard then updates their folder. */
+  readonly bugs?: BugsToPlay | undefined;
   /** If true, no new run starts after the first violation. */
   readonly failFast?: boolean | undefined;
   /**

@@ -1,3 +1,4 @@
+import type { Occurrence } from '../results/store/bugs.js';
 import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Sighting } from '../results/store/sightings.js';
@@ -14,6 +15,7 @@ import { inTime, leadOf } from '../results/verdict/findings.js';
 import { setAside, WAKE_US } from '../results/verdict/known-findings.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
+import { occurrencesIn } from './bugs/occurrences.js';
 import type { RunRequest } from './run-request.js';
 
 type LaterFailure = NonNullable<CampaignRun['later']>[number];
@@ -29,6 +31,7 @@ export interface Reading {
   readonly later: LaterFailure[];
   /** The same failures, each with its place. */
   readonly placed: Failure[];
+  readonly occurrences: Occurrence[];
   /** Whether its only violation is slow service, which the request excuses. */
   readonly isExcused: boolean;
   /** Whether the run gets a folder. */
@@ -39,7 +42,7 @@ export interface Reading {
 
 /** @param isInterrupted whether the user has ended the run, so that its error is no failure */
 export function readingOf(record: RunRecord, request: RunRequest, isInterrupted: boolean): Reading {
-  const { keeps, judgesService = true, observes, known = [] } = request;
+  const { keeps, judgesService = true, observes, known = [], samples } = request;
   const news = { ...record, checks: setAside(record.checks, known, judgesService).checks };
   // An exploration injects faults to expose the harm that a broken rule does, so it counts both the broken rule and the
   // harm as failures, once for all places. Other runs count only their first failure.
@@ -47,15 +50,19 @@ export function readingOf(record: RunRecord, request: RunRequest, isInterrupted:
   const failures = observes === 'moments' ? withoutPlaces(placed) : placed;
   const later = observes !== 'moments' && failures.length > 0 ? laterFailures(record, failures, request) : [];
   const isExcused = !judgesService && isOnlySlow(record);
+  const all = [...failures, ...later.map(({ failure }) => failure)];
+  const occurrences = isExcused ? [] : occurrencesIn(record, all, request);
+  const isSample = ({ key, isKnown, isLater }: Occurrence) =>
+    (!isLater || known.some(({ bug }) => bug)) &&
+    (isKnown ? samples?.wantsKnown : samples?.wantsNew) &&
+    !samples?.stored.includes(key);
   const isWanted = (): boolean => {
     if (keeps === 'never' || keeps === 'always') return keeps === 'always';
     if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !isInterrupted);
-    return [...failures, ...later.map(({ failure }) => failure)].some(
-      (seen) => !keeps.unless.some((each) => sameFailure(each, seen)),
-    );
+    return occurrences.some(isSample) || all.some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };
   const isExample = request.excused !== undefined && lacksExample(request.excused, news.checks);
-  return { news, failures, later, placed, isExcused, isKept: !isExcused && isWanted(), isExample };
+  return { news, failures, later, placed, occurrences, isExcused, isKept: !isExcused && isWanted(), isExample };
 }
 
 /** What the run would show if its `first` failures were known, then if the next one were known too, and so on. */

@@ -25,6 +25,7 @@ import { sumOfReadings } from '../results/verdict/read-messages.js';
 import { sumOfSightings } from '../results/verdict/sightings.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
+import { sumOfBugs } from './bugs/enter-night.js';
 import { type Campaign, createCampaign, finishCampaign, judgeCampaign } from './campaign-files.js';
 import { sumOfKnown } from './ledgers/known-ledger.js';
 import { CERTIFICATION } from './strategies/certify/conclude-campaign.js';
@@ -56,12 +57,14 @@ export interface MergedCampaign extends Campaign {
  *
  * @param folders results folders of the shards, or folders above them
  * @param signKey Ed25519 private key that signs the certificate
+ * @param bugFolder the folder of bugs to update. Default: the one that the shards were given.
  * @throws AssayError if there is no shard, if one is there twice, or if they belong to different campaigns
  */
 export async function mergeShards(
   folders: readonly string[],
   store: ResultsStore,
   signKey?: KeyObject,
+  bugFolder?: string,
 ): Promise<MergedCampaign> {
   const all = [...new Set(folders.flatMap((folder) => campaignFiles(folder)))].flatMap((file): ShardOnDisk[] => {
     const campaign = readCampaign(file);
@@ -91,10 +94,12 @@ export async function mergeShards(
   const rules = RULES[first.campaign.profile] ?? CERTIFICATION;
   const startMs = Math.min(...parts.map(({ startedAt }) => Date.parse(startedAt)));
   const endMs = Math.max(...parts.map(({ startedAt, wallMs }) => Date.parse(startedAt) + wallMs));
+  const bugs = await sumOfBugs(parts, bugFolder);
   const whole = {
     ...first.campaign,
     ...joinedRuns(parts),
     ...(first.campaign.known && { known: sumOfKnown(parts) }),
+    ...(bugs && { bugs }),
     ...rules.merge?.(parts, missing.length === 0),
     caveats: sumOfCaveats(parts.map(caveatsOf)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
@@ -247,7 +252,19 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
       exploration?.faults,
       exploration?.position.fingerprint,
     ];
-    return JSON.stringify([system, backends, profile, seed, plan, ofProof, ofSearch, shard?.of, namesakes, known]);
+    return JSON.stringify([
+      system,
+      backends,
+      profile,
+      seed,
+      plan,
+      ofProof,
+      ofSearch,
+      shard?.of,
+      namesakes,
+      known,
+      !campaign.bugs,
+    ]);
   };
   if (identity(first) === identity(other)) return;
   const describe = ({ path, campaign }: ShardOnDisk) => `${path}: ${campaign.command} --shard x/${campaign.shard?.of}`;

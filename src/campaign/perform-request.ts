@@ -62,7 +62,8 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
 export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
   const { options, keeps, endsEarly = false, patienceMs } = request;
   const { leftMs } = given;
-  const toldChecks = typeof keeps === 'object' ? keeps.unless.map(({ checker }) => checker) : [];
+  const toldChecks =
+    typeof keeps === 'object' ? [...keeps.unless, ...(request.known ?? [])].map(({ checker }) => checker) : [];
   const stopwatch = new Stopwatch(request.observes === 'calibration' ? 'measuring' : 'assay');
   let limits: RunLimits = {
     leftMs,
@@ -171,7 +172,7 @@ function summaryOf(
 ): RunSummary {
   const { title, options, judgesService = true, observes, known = [] } = request;
   const reading = readingOf(record, request, signal.aborted);
-  const { failures, later, placed, isExcused } = reading;
+  const { failures, later, placed, occurrences, isExcused } = reading;
   const apart = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};
   const isLate = record.cutOff?.reason === 'time' && record.verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
@@ -193,6 +194,7 @@ function summaryOf(
     ...(!judgesService && { judgesService }),
     failures,
     ...(later.length > 0 && { later }),
+    ...(occurrences.length > 0 && { occurrences }),
     ...(observes === 'moments' && { placed }),
     ...(observes !== 'moments' &&
       failures.length > 0 &&

@@ -21,6 +21,18 @@ export interface RunRequest {
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
+  /**
+   * With `--bugs`, a search also stores a run for an occurrence whose key is not among the `stored`, as long as it wants
+   * such ones. `needs` are those of the open bugs.
+   */
+  readonly samples?:
+    | {
+        readonly stored: readonly string[];
+        readonly needs: readonly string[];
+        readonly wantsKnown: boolean;
+        readonly wantsNew: boolean;
+      }
+    | undefined;
   /** What the campaign has excused so far. A run with another marked finding or warning is stored too, as its example. */
   readonly excused?: readonly CaveatCount[] | undefined;
   /** Whether a replayable run writes its folder as it goes, so that keeping it takes no second execution. Default: false. */

@@ -3,6 +3,7 @@ import { STREAMS } from '../core/contracts/program.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { AssertionTally } from '../results/store/assertion-tally.js';
+import type { Occurrence } from '../results/store/bugs.js';
 import type { Calibration } from '../results/store/calibration.js';
 import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { Caveats } from '../results/store/caveats.js';
@@ -39,6 +40,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** What came with each of those, and with each of the others. */
   readonly knownCounts?: readonly TriggerCounts[];
   readonly sightings?: readonly Sighting[];
+  /** Only if the request has `samples`. */
+  readonly occurrences?: readonly Occurrence[];
   /** Present only if the run has a folder, or if the request has no `observes`. */
   readonly record?: RunRecord;
   /** What ended the run early, or kept it from starting. */

@@ -147,8 +147,8 @@ type SearchFile = z.infer<typeof searchFileSchema>;
 
 export function searchFileOf(
   record: CampaignRecord,
-): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known' | 'caveats'> {
-  const { tally = [], evidence, shard, search, known, caveats } = record;
+): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known' | 'caveats' | 'bugs'> {
+  const { tally = [], evidence, shard, search, known, caveats, bugs } = record;
   return {
     ...searchFileSchema.parse({ ...record, ...search, runs: byVerdict(tally) }),
     tally,
@@ -156,6 +156,7 @@ export function searchFileOf(
     shard,
     caveats,
     ...(known && { known }),
+    ...(bugs && { bugs }),
   };
 }
 

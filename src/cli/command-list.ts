@@ -64,8 +64,9 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'replay',
     group: GROUPS.failure,
-    summary: 'repeat a run, or play a schedule file',
-    description: 'repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file',
+    summary: 'repeat a run, or play a schedule file or a folder of bugs',
+    description:
+      'repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file, or the bugs that --bugs has kept',
     load: async () => (await import('./commands/replay.js')).addReplay,
   },
   {

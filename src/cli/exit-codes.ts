@@ -12,6 +12,9 @@ export const EXIT = {
   harnessFailure: 255,
 } as const satisfies Record<Verdict | 'badArguments' | 'harnessFailure', number>;
 
+/** With this code of `replay --bisect`, git skips the commit. */
+export const BISECT_SKIP = 125;
+
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 export const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
@@ -54,10 +57,13 @@ export function exitCodeOfRun(run: {
 /**
  * The exit code of a campaign. A harness failure in one run makes it `harnessFailure`, except in a hunt: a hunt
  * continues after such a failure, and its verdict is then `unknown`.
+ *
+ * @param error what went wrong beside its runs
  */
-export function exitCodeOfCampaign(campaign: CampaignRecord): ExitCode {
+export function exitCodeOfCampaign(campaign: CampaignRecord, error?: unknown): ExitCode {
   const { finished, tally = [], hunt } = campaign;
   const verdict = decisiveVerdict(campaign);
+  if (error !== undefined && verdict !== 'invalid') return exitCodeOfError(error);
   const hasFailed = !hunt && tally.some(({ reason, role }) => reason === 'harness' && role !== 'replaced');
   return exitCodeOfRun({ verdict, error: finished && !hasFailed ? undefined : { code: 'incomplete' } });
 }

@@ -1,12 +1,15 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { openBugFolder } from '../campaign/bugs/enter-night.js';
 import type { Campaign } from '../campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../campaign/environment.js';
 import { defaultJobs } from '../campaign/pool/default-jobs.js';
 import { count, grouped } from '../core/kernel/count.js';
+import { AssayError } from '../core/kernel/errors.js';
 import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import { renderAbridgedStory } from '../results/report/terminal.js';
 import { pc } from '../results/report/terminal-colours.js';
+import { type BugFolder, requireWritable } from '../results/store/bug-folder.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
@@ -16,13 +19,14 @@ import { runsIn } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
-import { EXIT, exitCodeOfCampaign, exitCodeOfError } from './exit-codes.js';
+import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
 import { CampaignSummary } from './output/campaign-summary.js';
 import { describeEstimate } from './output/describe-estimate.js';
-import { printCampaign, reportLine, shrinkCommand } from './output/print-campaign.js';
+import { printCampaign, shrinkCommand } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
+import { reportLine } from './output/run-word.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
@@ -36,12 +40,15 @@ export async function performCampaign(
     session,
     command,
     catalogue,
+    system,
     earlier,
     documentOf,
   }: {
     readonly session: Session;
     readonly command: Command;
     readonly catalogue: Catalogue;
+    /** Its name, if the command takes `--bugs`. */
+    readonly system?: string | undefined;
     /** The campaign that is resumed. */
     readonly earlier: CampaignRecord | undefined;
     /** What `--json` prints. */
@@ -52,12 +59,12 @@ export async function performCampaign(
   const flags = command.opts<CampaignFlags>();
   const { results, shard, known, verbose } = flags;
   const { budgetMs, failFast, jobs, kept: keptLimits } = limitsOf(flags, earlier);
+  const bugs = system === undefined ? undefined : await bugsOf(flags, system, earlier);
   const summary = new CampaignSummary(session, (campaign) =>
     printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
   );
   const conclude = (campaign: Campaign): void => {
-    const code = exitCodeOfCampaign(campaign.record);
-    session.exitCode = campaign.error === undefined || code === EXIT.invalid ? code : exitCodeOfError(campaign.error);
+    session.exitCode = exitCodeOfCampaign(campaign.record, campaign.error);
     summary.print(campaign);
     session.printJson(documentOf(campaign.record));
   };
@@ -87,6 +94,7 @@ export async function performCampaign(
       failFast,
       keptLimits,
       known,
+      bugs,
       startedMs: session.startedMs,
       onPlan: tell,
       jobs: jobs ?? defaultJobs(),
@@ -144,6 +152,21 @@ export async function performCampaign(
   }
   if (campaign.error !== undefined) session.noteError(campaign.error);
   return campaign;
+}
+
+/** @throws AssayError before the campaign begins, if its folder of bugs is of no use */
+async function bugsOf(
+  flags: CampaignFlags,
+  system: string,
+  earlier: CampaignRecord | undefined,
+): Promise<BugFolder | undefined> {
+  const { bugs: path = earlier?.bugs?.folder, shard = earlier?.shard } = flags;
+  if (path === undefined) return undefined;
+  if (earlier && !earlier.bugs)
+    throw new AssayError('bad-argument', `${earlier.id} was made without --bugs`, 'Leave out --bugs or --resume.');
+  const folder = await openBugFolder(path, system);
+  if (!shard) requireWritable(path);
+  return folder;
 }
 
 /** @param told the violations that have been told. The record lacks those of runs in progress. */

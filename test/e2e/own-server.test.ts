@@ -61,10 +61,13 @@ describe('--bin, for an adapter without such an option', () => {
   });
 
   inTurn(it)('stays with the runs of a hunt, also with a shrunk one', async () => {
-    const { assay, latest } = project();
+    const { assay } = project();
     const hunt = await assay('hunt', 'store', '--bin', 'forgets.cjs', '--seed', '1', '--jobs', '1', '--fail-fast');
     expect(hunt.exitCode).toBe(1);
-    expect(latest()).toMatchObject({ story: expect.any(Array), options: { systemOptions: { bin: 'forgets.cjs' } } });
+    expect(JSON.parse((await assay('report', 'latest', '--json')).stdout)).toMatchObject({
+      story: expect.any(Array),
+      options: { systemOptions: { bin: 'forgets.cjs' } },
+    });
   });
 
   it('is refused where the image would run instead', async () => {

@@ -28,6 +28,8 @@ const MOST_SPOILT = 5;
 /** After this many tries without one that had all its faults, the schedule does not fit the build. */
 const MOST_MISSED = 12;
 
+export const NO_TRIES: Pick<Measurement, 'reached' | 'diverted' | 'wide'> = { reached: 0, diverted: 0, wide: 0 };
+
 const TIMINGS: Readonly<Record<NonNullable<Try['kind']>, Timings>> = { close: closest, wide };
 
 /** Plays tries of one kind, from the build's first timing or else from that of the failed run. */
@@ -72,12 +74,19 @@ export function isTooRare(before: Before, mostTries: number): boolean {
  * Measures a changed build until the failure occurs, or is gone, or until further tries promise nothing.
  *
  * @param parts how many machines each make as many tries as this one
+ * @param earlier clean tries that count towards the end, but not in the result
  */
-export async function measureNew(run: RunOptions, build: Build, before: Before, parts = 1): Promise<Measurement> {
+export async function measureNew(
+  run: RunOptions,
+  build: Build,
+  before: Before,
+  parts = 1,
+  earlier = NO_TRIES,
+): Promise<Measurement> {
   const ofAll = (own: Measurement) => ({
-    reached: parts * own.reached,
-    diverted: parts * own.diverted,
-    wide: parts * own.wide,
+    reached: earlier.reached + parts * own.reached,
+    diverted: earlier.diverted + parts * own.diverted,
+    wide: earlier.wide + parts * own.wide,
   });
   const isHopeless = ({ tries, reached, diverted, wide: paced, others }: Measurement) => {
     const spoilt = Math.min(tries - reached - diverted - paced, Math.max(0, ...others.map((each) => each.tries)));
@@ -87,7 +96,11 @@ export async function measureNew(run: RunOptions, build: Build, before: Before, 
   /** Whether only wide tries are missing, and fewer than it would take to reach the moment often enough. */
   const widens = (own: Measurement) => {
     const { sameCourse, otherCourse } = lacking(ofAll(own), before);
-    return own.failed === 0 && otherCourse === needed && sameCourse * own.tries > needed * own.reached;
+    return (
+      own.failed === 0 &&
+      otherCourse === Math.max(0, needed - earlier.wide) &&
+      sameCourse * own.tries > needed * own.reached
+    );
   };
   const tries = await triesOf(run, build, {
     isEnough: (own) => own.failed > 0 || lacking(ofAll(own), before).sameCourse === 0 || widens(own) || isHopeless(own),

@@ -1,30 +1,55 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import { acceptedFor, BUG_REPLAY, type Bug, symptomsOf } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import { type KnownFailures, type KnownState, knownFailuresText } from '../../results/store/known-failures.js';
+import {
+  type KnownFailure,
+  type KnownFailures,
+  type KnownState,
+  knownFailuresText,
+} from '../../results/store/known-failures.js';
 import { CUT_OFF } from '../../results/verdict/cut-off-checks.js';
-import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { failureOf } from '../../results/verdict/failure.js';
+import { listedFailures } from '../../results/verdict/known.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
+import type { CampaignEnvironment } from '../environment.js';
 import type { RunSummary } from '../run-summary.js';
 
 /**
- * Copies the known failures into a new campaign's record, and adds `--known` to its command. A resumed campaign keeps
- * the list that it already has.
+ * Copies the known failures and the accepted bugs into a new campaign's record, and adds their flags to its command. A
+ * resumed campaign keeps the list that it already has.
  */
-export function enterKnown(record: CampaignRecord, given: KnownFailures | undefined, { systems }: Catalogue): void {
-  if (given)
+export function enterKnown(record: CampaignRecord, { known: given, bugs, catalogue }: CampaignEnvironment): void {
+  const entries = [...(given?.failures ?? []), ...(bugs?.bugs.flatMap(entriesOf) ?? [])];
+  if (given || entries.length > 0)
     record.known ??= {
-      file: given.file,
+      file: given?.file,
       runs: 0,
       verdict: 'unknown',
-      failures: given.failures.map((entry) => ({ ...entry, runs: 0 })),
+      failures: entries.map((entry) => ({ ...entry, runs: 0 })),
     };
-  if (record.known === undefined) return;
-  record.command += ` --${ownFlagName('known', systems.get(record.system))} ${quote(record.known.file)}`;
+  if (record.profile === BUG_REPLAY) return;
+  for (const [flag, path] of Object.entries({ known: record.known?.file, bugs: bugs?.path }))
+    if (path) record.command += ` --${ownFlagName(flag, catalogue.systems.get(record.system))} ${quote(path)}`;
+}
+
+function entriesOf(bug: Bug): KnownFailure[] {
+  const reason = acceptedFor(bug);
+  if (reason === undefined) return [];
+  return symptomsOf(bug).map(({ trigger, ...failure }) => ({
+    ...failureOf(failure),
+    ...(trigger && { with: [trigger] }),
+    reason,
+    bug: bug.name,
+  }));
 }
 
 /** @throws AssayError `bad-argument` if a resumed campaign is given a different list of known failures */
 export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFailures | undefined): void {
-  if (given === undefined || knownFailuresText(given.failures) === (known && knownFailuresText(known.failures))) return;
+  if (
+    given === undefined ||
+    knownFailuresText(given.failures) === (known && knownFailuresText(listedFailures({ known })))
+  )
+    return;
   throw new AssayError(
     'bad-argument',
     `${id} had different known failures from those that ${given.file} lists`,

@@ -3,6 +3,8 @@ import type { RunSummary } from '../run-summary.js';
 
 /** Enters every run in the campaign's record, whatever the strategy does with it. */
 export interface Ledger {
+  /** Does what comes before the first run. Returns whether that has found a violation. */
+  begin?(): Promise<boolean>;
   /** Adjusts a request according to the results so far. */
   prepare(request: RunRequest): RunRequest;
   /** @param isReplaced whether the next run of its turn `replaces` it */

@@ -52,6 +52,7 @@ export class ShrinkQueue {
 
   /** Call it after a run was counted. */
   update(hasFailed: boolean): void {
+    if (!this.environment.shrinks) return;
     // Such a search has ended, and need not wait for its other runs.
     if (this.environment.failFast && hasFailed) void this.shrinkAll();
     else this.reserveTime();

@@ -91,10 +91,16 @@ export async function attempt<Options extends RunOptions>(
 /**
  * A stored run that showed the failure.
  *
+ * @param fromUs which of its occurrences is meant: the one that began then. Default: the first.
  * @throws AssayError if its files are unreadable
  */
-export async function readFailingRun(folder: RunFolder, failure: Failure): Promise<FailingRun> {
-  const record = await folder.readRecord();
+export async function readFailingRun(folder: RunFolder, failure: Failure, fromUs?: Micros): Promise<FailingRun> {
+  const whole = await folder.readRecord();
+  const checks = whole.checks.map((check) => {
+    const anomalies = check.anomalies.filter((anomaly) => fromUs !== undefined && anomaly.fromUs === fromUs);
+    return check.checker === failure.checker && anomalies.length > 0 ? { ...check, anomalies } : check;
+  });
+  const record = { ...whole, checks };
   const recorder = new ScheduleRecorder();
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) recorder.observe(event);
   return failingRun(relocated(optionsToRepeat(record), record), record, failureOf(failure), recorder);

@@ -29,6 +29,8 @@ export interface ShrinkSettings
   readonly tellsStory: boolean;
   /** The time for the tries and for storing the best. Only `limits` cut the storing off. Default: no limit. */
   readonly leftMs?: () => number;
+  /** If the run has the failure several times: when the wanted one began. */
+  readonly fromUs?: number | undefined;
   /** The file for the smallest schedule, if no stored run has it. */
   readonly unstoredFile?: string;
 }
@@ -67,7 +69,7 @@ export async function shrinkFailure(
   const { store, signal, unstoredFile, limits, leftMs = () => Number.POSITIVE_INFINITY } = settings;
   const untilMs = performance.now() + STORY_MS;
   const { virtualTime, replayable } = traitsOf(found.options.backend, settings.catalogue);
-  const given = await readFailingRun(store.open(found.id), failure);
+  const given = await readFailingRun(store.open(found.id), failure, settings.fromUs);
   const time = new ShrinkTime(given, leftMs);
   const { triesLeftMs } = time;
   const hasTime = () => triesLeftMs() > 0 && (virtualTime || performance.now() < untilMs);

@@ -326,7 +326,7 @@ class EvidenceChecker implements Checker {
     const leftOut = all.filter(({ isSpared }) => !isSpared);
     const unsupported = [...new Set(leftOut.map(({ nemesis }) => nemesis))].map((name) => {
       const kinds = leftOut.filter(({ nemesis }) => nemesis === name).map(({ kind }) => kind);
-      return `Not tested, because it is not supported here: ${enumerated(kinds)} of ${name}.`;
+      return `Not tested, because it is not supported here: ${enumerated([...new Set(kinds)])} of ${name}.`;
     });
     return [...unsupported, ...spared];
   }

@@ -19,6 +19,7 @@ import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import {
   addCampaignFlags,
+  bugsFlag,
   type CampaignFlags,
   knownFlag,
   refuseOtherFlags,
@@ -91,6 +92,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(nodeClientsFlag('6 in Docker'));
   addCampaignFlags(command, 'campaign', '; the report names the runs left out')
     .addOption(knownFlag())
+    .addOption(bugsFlag())
     .addOption(signKeyFlag())
     .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
     .action(async (systemName: string | undefined, flags: CertifyFlags) => {
@@ -105,7 +107,7 @@ export function addCertify(program: Command, session: Session): void {
       );
       const given = resume === undefined ? await optionsOf(systemName, flags, command, catalogue, session) : undefined;
       const campaign = await performCampaign(
-        { session, command, catalogue, earlier, documentOf: (record) => record },
+        { session, command, catalogue, system: (given ?? earlier)?.system, earlier, documentOf: (record) => record },
         (environment) =>
           given
             ? certify(given, { ...environment, signKey })

@@ -9,7 +9,7 @@ import { find, requireAllWorkloadsAndNemeses, traitsOf } from '../../run/catalog
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { mostWaitingRuns } from '../../run/machine/headroom.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
-import { workloadFlag } from '../flags/campaign-flags.js';
+import { bugsFlag, workloadFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';
 import { addSearchFlags, chosenSearch, type SearchFlags } from '../flags/search-flags.js';
 import { choiceFlag, integerFlag } from '../flags/typed-flags.js';
@@ -44,6 +44,7 @@ export function addHunt(program: Command, session: Session): void {
     ),
     new Option('--without-traces', 'judge runs as if the nodes recorded no traces'),
   ])
+    .addOption(bugsFlag())
     .addHelpText(
       'after',
       `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are chosen at random, if its adapter allows that.\n\nExamples:\n  assay hunt raft --budget 10m --reads lease\n  assay hunt maelstrom --bin ./raft.py --budget 10m`,
@@ -57,7 +58,7 @@ export function addHunt(program: Command, session: Session): void {
       const width = describeWidth(traitsOf(backend, catalogue), flags.jobs ?? limits.earlier?.limits?.jobs);
       session.note(`Hunting bugs in ${system.name}, seed ${seed}, ${width}. Ctrl-C ends the hunt.`);
       const { record } = await performCampaign(
-        { session, command, catalogue, earlier: limits.earlier, documentOf: huntFileOf },
+        { session, command, catalogue, system: system.name, earlier: limits.earlier, documentOf: huntFileOf },
         (environment) => hunt(options, { ...environment, ...limits }),
       );
       noteUnusedServerFlags(

@@ -12,6 +12,7 @@ import type { Session } from '../session.js';
 interface MergeFlags {
   readonly results: string;
   readonly signKey?: KeyObject;
+  readonly bugs?: string;
   readonly verbose?: boolean;
 }
 
@@ -19,6 +20,7 @@ interface MergeFlags {
 export function addMerge(program: Command, session: Session): void {
   program
     .command('merge <folder...>')
+    .option('--bugs <folder>', 'the folder of bugs to update (default: the one that the shards were given)')
     .addOption(signKeyFlag())
     .addOption(resultsFlag())
     .addOption(verboseFlag())
@@ -35,7 +37,7 @@ Example, after each of two machines ran its part:
     )
     .action(async (folders: readonly string[], flags: MergeFlags) => {
       const store = new ResultsStore(flags.results);
-      const merged = await mergeShards(folders, store, flags.signKey);
+      const merged = await mergeShards(folders, store, flags.signKey, flags.bugs);
       const { record, missing } = merged;
       printCampaign(merged, session, { verbose: flags.verbose });
       if (missing.length > 0) session.note(`These shards are missing: ${missing.join(', ')} of ${merged.shards}`);
@@ -43,6 +45,6 @@ Example, after each of two machines ran its part:
       noteUnusedKey(flags.signKey, merged, session);
       if (merged.error !== undefined) session.noteError(merged.error);
       session.printJson(record);
-      session.exitCode = exitCodeOfCampaign(record);
+      session.exitCode = exitCodeOfCampaign(record, merged.error);
     });
 }

@@ -3,6 +3,7 @@ import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
 import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isBugFolder } from '../../results/store/bug-folder.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Failure, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
@@ -11,6 +12,7 @@ import { Course } from '../../run/record/course.js';
 import { systemWords } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
 import { compareReplay, mayDifferByMachine } from '../compare-replay.js';
+import { knownFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
@@ -27,6 +29,8 @@ const TIMES_NEARBY = 6;
 
 interface ReplayFlags {
   readonly results: string;
+  readonly bisect?: boolean;
+  readonly known?: unknown;
   readonly times?: number;
   readonly backend?: string;
   readonly pack?: string;
@@ -50,14 +54,29 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       new Option(
         '--pack <file>',
-        'also write an archive (.tar.gz) with which another machine replays this, without the project',
+        'also write an archive (.tar.gz) with which another machine replays this, without the project; for bugs, a folder of them',
       ).conflicts('backend'),
     )
     .addOption(trustFlag().conflicts('backend'))
+    .addOption(
+      new Option(
+        '--bisect',
+        'for `git bisect run`: exit with 1 if the failure occurs, 0 if it is gone, and 125 if undecided',
+      ).conflicts(['pack', 'trust']),
+    )
+    .addOption(knownFlag())
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
+      if (flags.bisect || isBugFolder(run)) {
+        const { replayFolder, replayForBisect } = await import('../replay-bugs.js');
+        for (const flag of ['times', 'backend'] as const)
+          if (flags[flag])
+            session.noteUnused(`--${flag}`, 'each schedule gets the tries that it needs, in its own backend');
+        return await (flags.bisect ? replayForBisect : replayFolder)(run, store, session, command);
+      }
+      if (flags.known) session.noteUnused('--known', 'it applies to a folder of bugs');
       const loaded = await loadReplay(run, store, session, command);
       const failure =
         loaded.options.schedule?.shows ?? (loaded.kind === 'run' ? firstFailureOf(loaded.earlier) : undefined);

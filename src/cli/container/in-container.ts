@@ -6,13 +6,14 @@ import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
 import type { NeedsContainer } from '../../backends/needs-container.js';
 import { runsFromSource } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { EXIT } from '../exit-codes.js';
+import { BISECT_SKIP, EXIT } from '../exit-codes.js';
 import type { Session } from '../session.js';
 
 /** The flags that say where a command stores results. */
 interface Places {
   readonly results?: string;
   readonly resume?: string;
+  readonly bugs?: string;
   readonly pack?: string;
   /** The node on which `debug` runs a command, whose exit code it passes on. */
   readonly exec?: string;
@@ -35,7 +36,7 @@ export async function runInContainer(
       await handOver(lack.wanted, receive, (text) => session.note(text));
     }
     const code = await relaunch.run([...nodeArguments('../main'), ...args], process, writtenBy(places));
-    if (places.exec === undefined && !Object.values<number>(EXIT).includes(code)) {
+    if (places.exec === undefined && ![...Object.values<number>(EXIT), BISECT_SKIP].includes(code)) {
       throw new AssayError('harness', `the container exited with code ${code}`, 'Give the engine more memory.');
     }
     session.exitCode = code;
@@ -45,11 +46,11 @@ export async function runInContainer(
 }
 
 /** A resumed campaign stores its runs beside itself, which may be outside `--results`. */
-function writtenBy({ results, resume, pack }: Places): string[] {
+function writtenBy({ results, resume, pack, bugs }: Places): string[] {
   const named = resume !== undefined && existsSync(resume) ? resolve(resume) : undefined;
   const campaign = named && (statSync(named).isDirectory() ? realpathSync(named) : dirname(named));
   return [
-    ...(results === undefined ? [] : [resolve(results)]),
+    ...[results, bugs].flatMap((path) => (path === undefined ? [] : resolve(path))),
     ...[campaign, pack].flatMap((path) => (path ? dirname(resolve(path)) : [])),
   ];
 }

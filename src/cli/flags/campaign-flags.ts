@@ -15,6 +15,7 @@ export interface CampaignFlags {
   readonly resume?: string;
   readonly seed?: number;
   readonly known?: KnownFailures;
+  readonly bugs?: string;
   readonly results: string;
   readonly verbose?: boolean;
 }
@@ -66,6 +67,14 @@ export function verboseFlag(): Option {
 export function knownFlag(): Option {
   return new Option('--known <file>', 'failures that are counted, but do not change the exit code').argParser(
     readKnownFailures,
+  );
+}
+
+/** `--bugs` of a certification or a hunt. */
+export function bugsFlag(): Option {
+  return new Option(
+    '--bugs <folder>',
+    'keep each bug in this folder, replay them first, and say which are new, open, fixed or returned',
   );
 }
 

@@ -40,6 +40,7 @@ export class CampaignSummary {
     const { runs, failures = [] } = campaign.record;
     const gist = JSON.stringify([
       decisiveVerdict(campaign.record),
+      campaign.record.bugs?.news.map(({ name, state }) => [name, state]),
       runs.filter(({ verdict }) => verdict === 'invalid').map(({ runId }) => runId),
       failures.map(({ smallest, story, unstored }) => [smallest?.runId, story?.runId, unstored]),
     ]);

@@ -14,23 +14,31 @@ import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.
 import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
+import { BUG_REPLAY } from '../../results/store/bugs.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../results/store/known-failures.js';
-import { HUNT_FILE, REPORT_FILE } from '../../results/store/results.js';
+import { HUNT_FILE } from '../../results/store/results.js';
 import { describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { nameOf, sameFailure } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
-import { decisiveVerdict, describeKnown, describeKnownRuns, offeredEntries } from '../../results/verdict/known.js';
+import {
+  decisiveVerdict,
+  describeKnown,
+  describeKnownRuns,
+  listedFailures,
+  offeredEntries,
+} from '../../results/verdict/known.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
 import { byCause, type CountedFailure } from '../../results/verdict/sightings.js';
 import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
 import { describeAlsoFound, describeAvoided, describeSign } from '../../results/words/describe-also-found.js';
 import { describeAssertions } from '../../results/words/describe-assertions.js';
+import { describeBugChanges } from '../../results/words/describe-bugs.js';
 import { caveatRows, describeShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
@@ -40,8 +48,9 @@ import { withoutFetching } from '../../results/words/stored-command.js';
 import { ownFlagName, quote, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
+import { bugLines } from './print-bugs.js';
 import { shortPath, verdictWord } from './print-checks.js';
-import { debugLine, isUsual, pathWord, runWord } from './run-word.js';
+import { debugLine, isUsual, pathWord, reportLine, runWord } from './run-word.js';
 
 /** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
@@ -66,7 +75,7 @@ type Line = string | false | undefined;
 /** Prints the verdict of a campaign, one count of its runs, what the user should act on, and where the report is. */
 export function printCampaign({ record, folder }: Campaign, session: Session, style: Style = {}): void {
   const { system, verbose = false } = style;
-  const { shard, evidence } = record;
+  const { shard, evidence, bugs } = record;
   const results = dirname(folder);
   const place = { results, verbose };
   const verdict = decisiveVerdict(record);
@@ -85,8 +94,24 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text) || isNews(text));
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
-  const found = [...failureLines(record, place), ...causeLines(record, place)];
+  const found = [...(bugs ? bugLines(record, bugs, place) : failureLines(record, place)), ...causeLines(record, place)];
+  const changed = bugs && pc.bold(`Bugs: ${describeBugChanges(bugs)}.`);
+  const print = (all: readonly Line[]): void => {
+    for (const line of all) if (typeof line === 'string') session.print(line);
+  };
+  if (record.profile === BUG_REPLAY) {
+    const tries = `${verdictWord(verdict)}: ${count(runsIn(tallyOf(record)), 'try', 'tries')} of ${record.system}, in ${time}.`;
+    print([
+      changed,
+      tries,
+      ...found,
+      `\nReport: ${shortPath(page)}`,
+      `JUnit: ${shortPath(`${folder}/${CAMPAIGN_FILES.junit}`)}`,
+    ]);
+    return;
+  }
   const lines = [
+    changed,
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     unknownLine(record),
     !record.search && describeTested(record),
@@ -106,8 +131,8 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ...found,
     ...doubtLines(record, place),
     changes && `\n${changes}`,
-    record.verdict !== 'valid' && '',
-    ...(record.known?.failures ?? []).map(
+    (record.verdict !== 'valid' || (bugs !== undefined && found.some(Boolean))) && '',
+    ...listedFailures(record).map(
       (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
     ),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
@@ -127,7 +152,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     resume && `Continue: ${resume} ${pathWord(folder)}${keepsResults}`,
     verbose && `Repeat: ${record.command}`,
   ];
-  for (const line of lines) if (typeof line === 'string') session.print(line);
+  print(lines);
 }
 
 /** Names the entries of the offered file that no line has named, so that nobody accepts a failure unseen. */
@@ -194,10 +219,6 @@ function fromHere(replay: string, results: string): string {
   return file && existsSync(file) ? replayFileCommand(file) : replay;
 }
 
-export function reportLine(results: string, runId: string): string {
-  return `  Report: ${shortPath(`${results}/${runId}/${REPORT_FILE}`)}`;
-}
-
 /** The command that shrinks the smallest run with this failure. */
 export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
   const rule = failure.smallest?.isLater ? ` --rule ${quote(nameOf(failure))}` : '';
@@ -209,8 +230,10 @@ function headlineOf(record: CampaignRecord): string {
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
   const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
+  if (invalid <= 0 && record.bugs?.verdict === 'invalid') return `a bug occurred, and no other violation in ${runs}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
-  const found = search ? count(byCause(record).length, 'violation', 'different violations') : 'a violation';
+  const found =
+    search && !record.bugs ? count(byCause(record).length, 'violation', 'different violations') : 'a violation';
   return `${found} in ${grouped(invalid)} of ${runs}`;
 }
 
@@ -280,8 +303,10 @@ function isOfOther(failure: FoundFailure, runId: string): boolean {
 }
 
 /** Why the listed runs were not valid. */
-function causeLines({ runs }: CampaignRecord, place: Place): Line[] {
-  const causes = causesOf(runs.filter((run) => !isInterrupted(run) && !run.isKnown));
+function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
+  const causes = causesOf(
+    runs.filter((run) => !isInterrupted(run) && !run.isKnown && !(bugs && run.verdict === 'invalid')),
+  );
   return [
     ...causes
       .slice(0, MOST.causes)

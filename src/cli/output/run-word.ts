@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { REPORT_FILE } from '../../results/store/results.js';
 import { type Failure, nameOf } from '../../results/verdict/failure.js';
 import { quote } from '../../run/record/replay-command.js';
 import { shortPath } from './print-checks.js';
@@ -20,4 +21,8 @@ export function debugLine(results: string, runId: string, failure?: Failure): st
 
 export function isUsual(results: string): boolean {
   return results === resolve(process.env.ASSAY_RESULTS ?? 'results');
+}
+
+export function reportLine(results: string, runId: string): string {
+  return `  Report: ${shortPath(`${results}/${runId}/${REPORT_FILE}`)}`;
 }

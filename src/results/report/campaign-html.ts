@@ -1,6 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
+import { REPORT_FILE } from '../store/results.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
 import { markOf } from '../verdict/marks.js';
@@ -9,6 +10,7 @@ import { byReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
+import { bugsSection } from './campaign/bugs-section.js';
 import { caveatsSection } from './campaign/caveats-section.js';
 import { failuresSection } from './campaign/failures-section.js';
 import { foldedCommand } from './campaign/folded-command.js';
@@ -34,7 +36,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     title: `${verdictWordOf(campaign)}: ${campaign.system}, ${what} (seed ${campaign.seed})`,
     body: html`${campaignBanner(campaign)}
 <main class="column">
-${failuresSection(campaign)}
+${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}
 ${knownSection(campaign)}
 ${testedSection(campaign)}

@@ -1,14 +1,17 @@
 import { count } from '../../core/kernel/count.js';
+import { BUG_REPLAY, type BugsState } from '../store/bugs.js';
 import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
 import { nameOf } from '../verdict/failure.js';
 import { leavesOpen } from '../verdict/judge.js';
-import { decisiveVerdict, describeKnown } from '../verdict/known.js';
+import { decisiveVerdict, describeKnown, listedFailures } from '../verdict/known.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
 import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
+import { verdictOfBug } from '../verdict/with-bugs.js';
 import { describeAlsoFound } from '../words/describe-also-found.js';
 import { stateOf } from '../words/describe-assertions.js';
+import { describeBug, describeState, describeUnexplained, wasPlayed } from '../words/describe-bugs.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { describeBehaviour, describeDeeds, describePeriod } from '../words/describe-traitors.js';
 import { isCertification, kindOf } from './campaign/kind.js';
@@ -61,23 +64,29 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
  * campaign tolerates are skipped.
  */
 export function campaignJunit(campaign: CampaignRecord): string {
-  const { startedAt: timestamp, wallMs, system, command } = campaign;
+  const { startedAt: timestamp, wallMs, system, command, bugs } = campaign;
+  // The tries of a replay count only through their bugs.
+  const isReplay = campaign.profile === BUG_REPLAY;
   const verdict = decisiveVerdict(campaign);
   const tally = tallyOf(campaign);
   const tolerated = new Set(tally.flatMap((row) => (leavesOpen(row) ? [] : (row.runIds ?? []))));
-  const suites = campaign.runs.map(
+  const suites = (isReplay ? [] : campaign.runs).map(
     (run): Suite => ({
       name: run.title,
       timestamp,
       wallMs: run.wallMs,
-      cases: runCases(run, system, tolerated.has(run.runId) || run.isKnown === true),
+      cases: runCases(
+        run,
+        system,
+        tolerated.has(run.runId) || run.isKnown === true || (bugs !== undefined && run.verdict === 'invalid'),
+      ),
     }),
   );
   const listed = new Set(campaign.runs.map(({ runId }) => runId));
   const hasSuites = ({ runs, runIds = [] }: Count) => runIds.filter((id) => listed.has(id)).length === runs;
   const own = [
-    ...(campaign.failures ?? []).map((failure) => failureCase(failure, campaign)),
-    ...(campaign.known?.failures ?? []).map(
+    ...(bugs ? bugCases(bugs, campaign) : (campaign.failures ?? []).map((failure) => failureCase(failure, campaign))),
+    ...listedFailures(campaign).map(
       (entry): OwnCase => ({
         name: `${nameOf(entry)}: ${entry.checker} (known)`,
         verdict: 'not-judged',
@@ -85,7 +94,7 @@ export function campaignJunit(campaign: CampaignRecord): string {
         details: `replay: ${entry.replay ?? command}`,
       }),
     ),
-    ...unknownRows(tally)
+    ...unknownRows(isReplay ? [] : tally)
       .filter((row) => !hasSuites(row))
       .map(unknownCase),
     ...conclusionCases(campaign),
@@ -144,6 +153,26 @@ function failureCase(failure: FoundFailure, campaign: CampaignRecord): OwnCase {
   ];
   const name = `${nameOf(failure)}: ${failure.checker}`;
   return { name, verdict: 'invalid', message: failure.headline, details: details.join('\n') };
+}
+
+/** Only a fixed bug that was played passes. An accepted one is skipped. */
+function bugCases(bugs: BugsState, campaign: CampaignRecord): OwnCase[] {
+  const cases = bugs.news.map((news): OwnCase => {
+    const { name, state, schedules, runId, replay, bisect } = news;
+    const verdict = verdictOfBug(news, campaign);
+    const commands = Object.entries({ run: runId, replay, bisect }).flatMap(([label, text]) =>
+      text ? `${label}: ${text}` : [],
+    );
+    return {
+      name: `bug ${name}`,
+      verdict: verdict === 'valid' && !(state === 'fixed' && wasPlayed(news, bugs)) ? 'not-judged' : verdict,
+      message: `${describeState(news)}: ${describeBug(news, bugs).join(' ')}`,
+      details: [...(schedules[0]?.story ?? []).map(indented), ...commands].join('\n'),
+    };
+  });
+  const message = describeUnexplained(bugs);
+  const details = `replay: ${campaign.command}`;
+  return message ? [...cases, { name: 'each violation has an entry', verdict: 'invalid', message, details }] : cases;
 }
 
 function unknownCase(row: Count): OwnCase {

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
+import { type BugsState, bugsStateSchema } from './bugs.js';
 import { calibrationSchema } from './calibration.js';
 import { type Caveats, caveatsSchema } from './caveats.js';
 import { functionCoverageSchema } from './function-coverage.js';
@@ -21,7 +22,12 @@ import { signTalliesSchema, unusualSchema } from './unusual.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */
-export const CAMPAIGN_FILES = { json: 'campaign.json', html: 'campaign.html', junit: 'junit.xml' } as const;
+export const CAMPAIGN_FILES = {
+  json: 'campaign.json',
+  html: 'campaign.html',
+  junit: 'junit.xml',
+  summary: 'summary.md',
+} as const;
 
 /** How thorough a campaign is. */
 export const PROFILES = ['quick', 'standard', 'thorough'] as const;
@@ -306,6 +312,8 @@ export const campaignRecordSchema = z.object({
   /** Only in a hunt: what came with each of these, and with the failures that no run counts for. */
   sightings: z.array(sightingSchema).optional(),
   known: knownStateSchema.optional(),
+  /** Only with `--bugs`. */
+  bugs: bugsStateSchema.optional(),
   /** Of every run that was made. Absent in records of older versions. */
   caveats: caveatsSchema.optional(),
   /**
@@ -384,6 +392,7 @@ export interface RunOwner {
   readonly tally?: readonly WithFolders[] | undefined;
   readonly error?: WithFolders | undefined;
   readonly caveats?: Caveats | undefined;
+  readonly bugs?: Pick<BugsState, 'replays' | 'occurrences'> | undefined;
   readonly search?: { readonly warnings?: readonly WithFolder[] | undefined } | undefined;
 }
 
@@ -392,12 +401,13 @@ export interface RunOwner {
  * version.
  */
 export function storedRunsOf(owner: RunOwner): string[] {
-  const { runs, replaced = [], failures = [], tally = [], error, search, caveats } = owner;
+  const { runs, replaced = [], failures = [], tally = [], error, search, caveats, bugs } = owner;
   const shown = failures.flatMap(({ smallest, story }) => [smallest, story]);
   const listed: WithFolder[] = [
     ...(Array.isArray(runs) ? runs : []),
     ...replaced,
     ...shown,
+    ...(bugs ? [...bugs.replays, ...bugs.occurrences] : []),
     ...(caveats?.counts.map(({ example }) => example) ?? search?.warnings ?? []),
   ];
   const counted = [...tally, error].flatMap((row) => row?.runIds ?? []);

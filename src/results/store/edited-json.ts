@@ -23,6 +23,7 @@ export function parseEditedJson<Schema extends z.ZodType>(
   { what, wayOut }: Words,
 ): z.output<Schema> {
   const lineAt = (offset: number) => `line ${text.slice(0, offset).split('\n').length}`;
+  refuseConflict(file, text);
   let json: unknown;
   try {
     json = parseRecord(text);
@@ -43,6 +44,14 @@ export function parseEditedJson<Schema extends z.ZodType>(
   const problem = stranger === undefined ? issue.message : 'there is no such key';
   const message = `${file} is not ${what}: ${path.join('.') || 'the file'}, in ${lineAt(offset)}: ${problem}`;
   throw new AssayError('bad-file', message, hint.startsWith('Did') ? hint : wayOut);
+}
+
+/** @throws AssayError `bad-file` if the text has the marks that git leaves at a conflict */
+export function refuseConflict(file: string, text: string): void {
+  const offset = text.search(/^(<{7}|>{7})(\s|$)/m);
+  if (offset < 0) return;
+  const message = `${file} has a merge conflict, in line ${text.slice(0, offset).split('\n').length}`;
+  throw new AssayError('bad-file', message, 'Keep one of its two sides.');
 }
 
 /** Where each value of valid JSON begins, by its path: `failures.0.rule`. */

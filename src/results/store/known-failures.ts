@@ -10,7 +10,7 @@ export const KNOWN_FILE = 'known-failures.json';
 const entrySchema = failureSchema.extend({
   /** If given, the failure counts as known only if the known failure of this name came earlier in the same run. */
   after: z.string().optional(),
-  /** If given, the failure counts as known only if each of these came with it. A hunt leaves the first out of most runs. */
+  /** If given, the failure counts as known only if each of these came with it. A hunt leaves the first out of half of its runs. */
   with: z.array(z.enum(TRIGGERS)).optional(),
   reason: z.string().trim().min(1, 'must say why this failure is accepted'),
   /** For human readers only. */
@@ -19,11 +19,14 @@ const entrySchema = failureSchema.extend({
 
 const fileSchema = z.strictObject({ failures: z.array(entrySchema.strict()) });
 
-/** The failures that `--known` gave a campaign, and how often they occurred. */
+/** The failures that `--known` and `--bugs` gave a campaign, and how often they occurred. */
 export const knownStateSchema = z.object({
-  file: z.string(),
+  /** Absent if all come from `--bugs`. */
+  file: z.string().optional(),
   failures: z.array(
     entrySchema.extend({
+      /** The accepted bug for which Assay has made this entry. */
+      bug: z.string().optional(),
       runs: z.number().int().nonnegative(),
       /** The command that replays the first of these runs. */
       replay: z.string().optional(),
@@ -37,7 +40,7 @@ export const knownStateSchema = z.object({
   verdict: z.enum(['valid', 'invalid', 'unknown']),
 });
 
-export type KnownFailure = z.infer<typeof entrySchema>;
+export type KnownFailure = z.infer<typeof entrySchema> & { readonly bug?: string | undefined };
 export type KnownState = z.infer<typeof knownStateSchema>;
 
 export interface KnownFailures {

@@ -23,6 +23,7 @@ import { type RunRecord, runRecordSchema } from './run-record.js';
 
 export { HISTORY_FILE, RUN_RECORD_FILE, TRACE_FILE } from '../../core/reading/recorded-file.js';
 
+const CAMPAIGN_FILE = 'campaign.json';
 export const HUNT_FILE = 'hunt.json';
 export const EXPLORATION_FILE = 'exploration.json';
 const EXAMPLE_FILE = 'example.txt';
@@ -158,6 +159,12 @@ export class ResultsStore {
     const asPath = resolve(name);
     if (existsSync(join(asPath, kind.file))) return new RunFolder(asPath);
     if (existsSync(asPath) && existsSync(join(dirname(asPath), kind.file))) return new RunFolder(dirname(asPath));
+    // After a campaign, the link is that campaign. It still names the newest run for a command that needs a run.
+    const link = [asPath, dirname(asPath)].find(
+      (path) => basename(path) === 'latest' && existsSync(join(path, CAMPAIGN_FILE)),
+    );
+    if (link && name.includes('latest') && name !== 'latest')
+      return new ResultsStore(dirname(link)).open('latest', kind);
     const found = this.named(name, kind);
     const [only] = found;
     if (only !== undefined && (found.length === 1 || only === name)) return new RunFolder(join(this.path, only));
@@ -184,10 +191,13 @@ export class ResultsStore {
     return newest === undefined ? names.slice(-1) : [newest];
   }
 
-  /** Makes `latest` pass over a run that only shows what a campaign excused: after a hunt, it means a failure. */
+  /** Makes `latest` pass over a run that is not what its campaign failed for: after a hunt, it means the failure. */
   markAsExample(id: string): void {
     if (!this.names().includes(id)) return;
-    new RunFolder(join(this.path, id)).write(EXAMPLE_FILE, 'A campaign kept this run to show what it excused.\n');
+    new RunFolder(join(this.path, id)).write(
+      EXAMPLE_FILE,
+      'A campaign kept this run to show what it excused, or a further bug.\n',
+    );
     if (this.latest() === id) this.relinkLatest();
   }
 
@@ -205,7 +215,8 @@ export class ResultsStore {
     this.linkLatest(this.newest(this.names().filter((name) => /^\d{8}T\d{6}-/.test(name)))[0]);
   }
 
-  private linkLatest(path: string | undefined): void {
+  /** Points the link `latest` to a folder of this store. */
+  linkLatest(path: string | undefined): void {
     const link = join(this.path, 'latest');
     try {
       // A file with this name is the user's.
@@ -256,10 +267,11 @@ export class LineWriter {
   }
 }
 
-function writeFileAside(file: string, text: string): void {
+/** Replaces the file at once, so that a reader never sees a part of it. */
+export function writeFileAside(file: string, text: string, options: { readonly flush?: boolean } = {}): void {
   const aside = `${file}.tmp`;
   try {
-    writeFileSync(aside, text);
+    writeFileSync(aside, text, options);
     renameSync(aside, file);
   } catch (error) {
     rmSync(aside, { force: true });

@@ -18,9 +18,14 @@ export function verdictWithout(known: Pick<KnownState, 'runs'>, tally: Tally, st
   return judge(others, standard).verdict;
 }
 
-/** The verdict that CI acts on: it ignores known failures. */
-export function decisiveVerdict({ verdict, known }: Pick<CampaignRecord, 'verdict' | 'known'>): Verdict {
-  return known?.verdict ?? verdict;
+/** The verdict that CI acts on: it ignores known failures and accepted bugs. */
+export function decisiveVerdict({ verdict, known, bugs }: Pick<CampaignRecord, 'verdict' | 'known' | 'bugs'>): Verdict {
+  return (bugs ?? known)?.verdict ?? verdict;
+}
+
+/** The entries of the file that `--known` gave. */
+export function listedFailures({ known }: Pick<CampaignRecord, 'known'>): KnownState['failures'] {
+  return (known?.failures ?? []).filter(({ bug }) => bug === undefined);
 }
 
 /** "12 of 61 runs had only known failures. Without them, the verdict is valid." Undefined if none had. */
@@ -30,7 +35,7 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
   const all = runsIn(tallyOf(campaign));
   const rest =
     known.runs < all
-      ? `Without them, the verdict is ${known.verdict}.`
+      ? `Without them, the verdict is ${decisiveVerdict(campaign)}.`
       : 'No other run is left that could show new failures.';
   const unread = known.cutOff
     ? `${grouped(known.cutOff)} of them ended early, so their final reads may have missed a loss. `
@@ -49,7 +54,7 @@ export function describeKnown(entry: KnownState['failures'][number], campaign: C
   const near = seen.find(({ rule }) => distance(rule.toLowerCase(), entry.rule.toLowerCase()) <= 2);
   const advice = near
     ? `${nameOf(near)} (${near.checker}) did: is the entry meant for that?`
-    : 'if it is fixed, remove it from the file';
+    : 'that does not show that it is fixed, which `--bugs` can tell';
   return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; ${advice}`;
 }
 

@@ -7,6 +7,7 @@ import type {
   CampaignRun,
   Shard,
 } from '../../../results/store/campaign-record.js';
+import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { isOfShard } from '../../campaign.js';
 import { ALL_CLASSICS } from '../../drawing/classics.js';
 import { workloadNameOf } from './campaign-step.js';
@@ -50,7 +51,9 @@ export function isMet({ episodes, ...lists }: Lack): boolean {
   return episodes === 0 && Object.values(lists).every(({ length }) => length === 0);
 }
 
-export function hasNewViolation({ runs }: Pick<CampaignRecord, 'runs'>): boolean {
+export function hasNewViolation({ runs, bugs }: Pick<CampaignRecord, 'runs' | 'bugs'>): boolean {
+  // An unexplained violation may still turn out to be an accepted bug.
+  if (bugs) return hasUnacceptedBug(bugs.news.some(({ reason }) => reason) ? { ...bugs, unexplained: [] } : bugs);
   return runs.some(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
 }
 

@@ -7,6 +7,7 @@ import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { runsIn } from '../../../results/verdict/tally.js';
+import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { mergeClassics } from '../../drawing/classics.js';
 import type { Rules } from '../../strategy.js';
 import { huntFileOf } from './hunt-file.js';
@@ -27,7 +28,8 @@ export const HUNT_RULES: Rules = {
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
     // operations succeed, by design.
     const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
-    const lack = finished && !record.failures?.length ? (tooFewRuns(record) ?? neverClosed(record)) : undefined;
+    const hasFailed = record.bugs ? hasUnacceptedBug(record.bugs) : record.failures?.length;
+    const lack = finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record)) : undefined;
     const evidence = lack && { ...lack, summary: `${lack.summary} ${summary}` };
     return { finished, leastValid, evidence: evidence ?? { verdict: 'valid', summary } };
   },

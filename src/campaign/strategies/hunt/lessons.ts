@@ -26,6 +26,17 @@ const MOST_REDRAWS = 4;
 /** Weights and causes are judged by this many of the latest runs with new coverage. */
 const RECENT_LEADS = 24;
 
+/** Begins the name of a known failure among the culprits. */
+const KNOWN = 'known ';
+
+/**
+ * Another bug may need the fault of a known failure, so half of the runs keep it: runs 1 and 2, which have a server's
+ * classics, and then every second one. The turn changes every eight runs, so that each lane and shard has both kinds.
+ */
+function avoidsKnown(number: number): boolean {
+  return number > 2 && (number + Math.floor((number - 1) / 8)) % 2 === 1;
+}
+
 /** Chooses each run by what earlier ones showed: new coverage, warnings and failures. It keeps that in the hunt's state. */
 export class Lessons {
   /** The coverage points that each lane has reached. */
@@ -70,12 +81,12 @@ export class Lessons {
     return drawn.run;
   }
 
-  /** Mostly leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
+  /** Often leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
   async avoiding(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
     const known = (this.record.known?.failures ?? []).flatMap((entry) => (!entry.after && entry.with?.[0]) || []);
     const shares = new Map([
       ...triggersOf(this.culpritsFor(number)).map((trigger) => [trigger, SUSPECTED] as const),
-      ...known.map((trigger) => [trigger, AVOIDED] as const),
+      ...known.map((trigger) => [trigger, Number(avoidsKnown(number))] as const),
     ]);
     let run = drawn;
     for (const [trigger, share] of shares) {
@@ -133,7 +144,7 @@ export class Lessons {
   private blame(number: number, run: RunSummary): void {
     const { failures, later = [], known = [], sightings = [], knownCounts = [], options } = run;
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
-    const names = [...seen.map(nameOf), ...known.map((place) => `known ${place + 1}`)];
+    const names = [...seen.map(nameOf), ...known.map((place) => `${KNOWN}${place + 1}`)];
     // What follows from another failure has no trigger of its own.
     const allCounts = [
       ...seen
@@ -155,7 +166,9 @@ export class Lessons {
 
   /** A hunt with episodes may end before its horizon, so there a failure teaches as soon as it is counted. */
   private culpritsFor(number: number): NonNullable<HuntState['culprits']> {
-    const { culprits = [] } = this.state;
+    const culprits = (this.state.culprits ?? []).filter(
+      ({ failure }) => avoidsKnown(number) || !failure.startsWith(KNOWN),
+    );
     return this.drawer.target.quarry.episodes ? culprits : culprits.filter(({ run }) => this.teaches(run, number));
   }
 

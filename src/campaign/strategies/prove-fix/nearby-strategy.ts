@@ -1,15 +1,14 @@
-import { SERVICE_CHECKS } from '../../../checkers/liveness/rest/results.js';
 import { mostlyWaits } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { NumberedTry, ProofState, TriedFailure, Try } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
-import { STUCK } from '../../../results/verdict/slow-service.js';
-import { hasGuests, pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { type Build, isTooRare, measureNew, measureOld, type TryId, triesOf } from '../../changed/builds.js';
 import { measurementOf } from '../../changed/measurement.js';
 import { independent, wide } from '../../changed/nearby.js';
+import { limitsFor, requestOfTry } from '../../changed/try-request.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, type RunSummary } from '../../run-summary.js';
@@ -21,25 +20,11 @@ import { beforeOf, describePlan, progressOfTries } from './conclude-tries.js';
 
 export type NearbyEnvironment = CampaignEnvironment & { readonly budget: TimeBudget };
 
-/**
- * The most tries of a failure on each build, and the share of them that is assumed to have failed if that cannot be
- * measured. Tries are cheap only for Assay's own nodes in the simulator.
- */
-const LIMITS = {
-  costly: { old: 40, new: 200, assumed: 0.1 },
-  cheap: { old: 1000, new: 5000, assumed: 0.01 },
-} as const;
-
 /** The failed run itself, and two that are almost the same. Most changes that fix nothing fail in one of them. */
 const CLOSE_TRIES = 3;
 
 /** Each seed of a proof has a range of timings, so that another proof tries others. */
 const TIMINGS_OF_SEED = 1_000_000;
-
-export function limitsFor(options: RunOptions, { catalogue }: Pick<CampaignEnvironment, 'catalogue'>) {
-  const isCheap = traitsOf(options.backend, catalogue).virtualTime && !hasGuests(options, catalogue);
-  return isCheap ? LIMITS.cheap : LIMITS.costly;
-}
 
 /**
  * Measures each failure on the old build and on the new one. Only the tries of the new build are runs of the campaign.
@@ -193,14 +178,6 @@ export class NearbyStrategy implements Strategy {
 
   private requestOf({ failure }: TriedFailure, options: RunOptions, { kind, number }: TryId): RunRequest {
     const timing = number === 0 ? 'its own timing' : `${kind ? `${kind} ` : ''}timing ${number % TIMINGS_OF_SEED}`;
-    return {
-      title: `the schedule of ${nameOf(failure)} with ${timing} (${options.backend})`,
-      options,
-      keeps: 'failed',
-      observes: 'course',
-      tries: failure,
-      // A search may have drawn a load that is too hard for a correct system.
-      judgesService: SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK,
-    };
+    return requestOfTry(failure, options, `the schedule of ${nameOf(failure)} with ${timing} (${options.backend})`);
   }
 }

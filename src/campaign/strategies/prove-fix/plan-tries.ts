@@ -4,9 +4,10 @@ import type { TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
+import { limitsFor } from '../../changed/try-request.js';
 import { shrinkFailure } from '../../shrink/shrink-failure.js';
 import { ShrinkThreads } from '../../shrink/shrink-threads.js';
-import { limitsFor, type NearbyEnvironment } from './nearby-strategy.js';
+import type { NearbyEnvironment } from './nearby-strategy.js';
 import { type FailureToTry, failureInRun } from './tried-failures.js';
 
 /** The most time for shrinking a run with episodes first. */

@@ -7,7 +7,7 @@ import { ResultsStore, RunFolder } from '../../../results/store/results.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { isScheduleFile } from '../../../results/store/schedule-file.js';
 import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
-import { nameOf, sameFailure } from '../../../results/verdict/failure.js';
+import { failureOf, nameOf, sameFailure } from '../../../results/verdict/failure.js';
 import { causeNameOf } from '../../../results/verdict/findings.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
@@ -106,6 +106,10 @@ function inItsCampaign(run: RunFolder): CampaignRun | undefined {
 async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boolean): Promise<SeenFailure> {
   const { folder, record } = await openCampaign(store, name);
   const results = dirname(folder.path);
+  const ofBugs = (record.bugs?.news ?? []).flatMap(({ runId, schedules: [first] }) =>
+    runId && first ? failureInRun(new RunFolder(join(results, runId)), failureOf(first.shows)) : [],
+  );
+  if (ofBugs.length > 0) return toTry(record.id, await Promise.all(ofBugs));
   if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
   const { tried, systemOptions = {} } = record.proof ?? {};
   const open = failuresOfProof(tried ?? [], systemOptions);

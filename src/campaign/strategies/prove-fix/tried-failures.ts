@@ -5,7 +5,7 @@ import { usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
 import { episodesIn, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
-import { readScheduleFile, SCHEDULE_FILE } from '../../../results/store/schedule-file.js';
+import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { TriedFailure } from '../../../results/store/strategy-states.js';
 import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
@@ -68,8 +68,9 @@ export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise
   };
 }
 
-async function untilViolation(folder: RunFolder, failure: Failure) {
-  const { scheduled, atUs, record } = await readFailingRun(folder, failure);
+/** The schedule of a stored run up to its violation. See {@link readFailingRun} for `fromUs`. */
+export async function untilViolation(folder: RunFolder, failure: Failure, fromUs?: number): Promise<ScheduledRun> {
+  const { scheduled, atUs, record } = await readFailingRun(folder, failure, fromUs);
   const endUs = 1000 * Math.ceil(Math.max(0, atUs) / 1000) + usFromMs(MARGIN_MS);
   const ended = endUs < usFromMs(scheduled.timeLimitMs) ? endingAt(scheduled, endUs) : scheduled;
   const { operations: _, ...untimed } = ended.schedule;

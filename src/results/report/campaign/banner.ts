@@ -2,15 +2,17 @@ import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import { count, grouped, pluralOf } from '../../../core/kernel/count.js';
 import { withoutJson } from '../../../core/kernel/log-lines.js';
 import { formatDuration } from '../../../core/kernel/units.js';
+import { BUG_REPLAY } from '../../store/bugs.js';
 import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { caveatsOf } from '../../verdict/caveats.js';
 import { leavesOpen } from '../../verdict/judge.js';
-import { describeKnownRuns } from '../../verdict/known.js';
+import { decisiveVerdict, describeKnownRuns } from '../../verdict/known.js';
 import { describeNeverTaken } from '../../verdict/never-taken.js';
 import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
+import { describeBugChanges } from '../../words/describe-bugs.js';
 import { describeCampaignCaveats } from '../../words/describe-caveats.js';
 import { describeHunted } from '../../words/describe-hunted.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
@@ -24,13 +26,16 @@ import { isCertification, kindOf } from './kind.js';
 import { judgedRuns, sumCounts } from './sum-counts.js';
 
 /** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
-export function verdictWordOf({ finished, verdict }: CampaignRecord): string {
-  return finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
+export function verdictWordOf(campaign: CampaignRecord): string {
+  const verdict = decisiveVerdict(campaign);
+  if (verdict !== campaign.verdict) return `${VERDICT_WORDS[verdict]} but for known failures`;
+  return campaign.finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
 }
 
 /** The head of a campaign's page: the verdict with its reason, the figures, and the command that repeats the campaign. */
 export function campaignBanner(campaign: CampaignRecord): Markup {
-  const { verdict, startedAt, shard, usersPlugins, calibration } = campaign;
+  const { startedAt, shard, usersPlugins, calibration, bugs } = campaign;
+  const verdict = decisiveVerdict(campaign);
   const { noun } = kindOf(campaign);
   const readings = [describeReadings(campaign), describeNeverTaken(campaign)].filter(Boolean).join(' ');
   const setting = [
@@ -43,7 +48,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
   return html`<header class="verdict ${verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
-${leadParagraphs(narrative(campaign))}
+${leadParagraphs([...(bugs ? [`Bugs: ${describeBugChanges(bugs)}.`] : []), ...narrative(campaign)])}
 <p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 ${[...describeBackends(campaign), ...describeHunted(campaign)].map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${noun}`, campaign.command)}
@@ -76,6 +81,9 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const all = count(runsIn(tally), 'run');
   const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);
+  if (campaign.profile === BUG_REPLAY) return [`Their schedules were played in ${all}.`, stopped];
+  if (campaign.bugs && verdict === 'invalid')
+    return [`${grouped(invalid)} of ${all} found a violation.`, describeKnownRuns(campaign), stopped];
   if (verdict === 'invalid') {
     const run = runs.find((each) => each.verdict === 'invalid' && !each.isKnown);
     const [failure] = failures;
@@ -112,7 +120,9 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
     );
     return [evidence ? `${why}\n${evidence.summary}` : why];
   }
-  if (evidence?.verdict !== 'unknown') return ['There is no verdict yet.', stopped];
+  const isUndecided = finished && campaign.bugs?.news.some((news) => news.verdict === 'unknown');
+  if (evidence?.verdict !== 'unknown')
+    return [isUndecided ? `No violation in ${all}, but a bug is undecided.` : 'There is no verdict yet.', stopped];
   return [
     `No violation in ${all}, but together they are too little evidence.`,
     evidence.summary,

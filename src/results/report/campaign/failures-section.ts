@@ -17,7 +17,7 @@ import { reportOf } from './report-link.js';
 export function failuresSection(record: CampaignRecord): Markup | undefined {
   const failures = byCause(record);
   if (failures.length === 0) return undefined;
-  return html`<section id="failures"><h2>${count(failures.length, 'failure')}</h2>${failures.map((each) => failurePart(each, record))}</section>`;
+  return html`<section id="failures"><h2>${record.bugs ? 'The violations before shrinking' : count(failures.length, 'failure')}</h2>${failures.map((each) => failurePart(each, record))}</section>`;
 }
 
 function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {

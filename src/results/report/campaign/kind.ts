@@ -13,6 +13,7 @@ const SEARCH_AIM = 'enough runs found no violation';
 const BY_PROFILE: ReadonlyMap<string, Kind> = new Map([
   ['hunt', { noun: 'hunt', phrase: 'a hunt', title: 'Hunt', aim: SEARCH_AIM }],
   ['explore', { noun: 'exploration', phrase: 'an exploration', title: 'Exploration', aim: SEARCH_AIM }],
+  ['replay', { noun: 'replay', phrase: 'a replay of bugs', title: 'Replay', aim: 'no bug occurs' }],
   ['prove-fix', { noun: 'proof', phrase: 'the proof of a fix', title: 'Proof of a fix', aim: 'the failure is gone' }],
 ]);
 

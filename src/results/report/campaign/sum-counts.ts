@@ -1,4 +1,5 @@
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+import { runsIn, tallyOf } from '../../verdict/tally.js';
 
 /** The runs on which the verdict of a certification or a proof rests. */
 export function judgedRuns({
@@ -41,5 +42,15 @@ export function sumCounts(runs: readonly Pick<CampaignRun, 'counts'>[]) {
     faults,
     injected: faults.reduce((sum, { injected }) => sum + injected, 0),
     confirmed: faults.reduce((sum, { confirmed }) => sum + confirmed, 0),
+  };
+}
+
+/** How much a campaign of any kind has tested. */
+export function workOf(campaign: CampaignRecord): Record<'runs' | 'operations' | 'episodes', number> {
+  const { search, runs } = campaign;
+  return {
+    runs: runsIn(tallyOf(campaign)),
+    operations: (search ?? sumCounts(judgedRuns(campaign))).operations,
+    episodes: search?.episodes ?? runs.reduce((sum, { episodes = 0 }) => sum + episodes, 0),
   };
 }

@@ -108,14 +108,15 @@ describe('assay serve', () => {
     expect(server.url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
   });
 
-  it('lists runs and campaigns, newest first', async () => {
+  it('lists campaigns, and then runs, the newest first', async () => {
     const { text, type } = await get('/');
     expect(type).toBe('text/html; charset=utf-8');
-    const order = ['140200-hostile/report.html', 'certify-raft-quick-7/campaign.html'].map((part) =>
-      text.indexOf(part),
+    const order = ['certify-raft-quick-7/campaign.html', '140200-hostile/report.html', '140000-valid/report.html'].map(
+      (part) => text.indexOf(part),
     );
     expect(order[0]).toBeGreaterThan(0);
     expect(order[1]).toBeGreaterThan(order[0] ?? 0);
+    expect(order[2]).toBeGreaterThan(order[1] ?? 0);
     expect(text).toContain('raft on sim: register under partition, kill, pause, clock');
     expect(text).not.toContain('href="latest/');
   });

@@ -1,0 +1,169 @@
+import type { Verdict } from '../../core/contracts/checker.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import type { BugFolder } from '../../results/store/bug-folder.js';
+import {
+  acceptedFor,
+  BUG_STATES,
+  type Bug,
+  type BugMoment,
+  type BugNews,
+  type BugSchedule,
+  type BugState,
+  type BugsState,
+  type Night,
+  symptomsOf,
+} from '../../results/store/bugs.js';
+import { nameOf } from '../../results/verdict/failure.js';
+import { conclusionOf, type Entry, nameFor, occurs, sortIntoEntries } from './entries.js';
+import { looksLike } from './occurrences.js';
+import { canProve } from './rates.js';
+import { isLike, isSimilar } from './symptoms.js';
+
+type Tonight = Pick<BugsState, 'at' | 'commit' | 'replays' | 'occurrences' | 'listed'>;
+
+/** The bugs after a night, and what to tell of them. It reads and writes nothing, so a merge calls it for all shards. */
+export function afterNight(
+  { bugs, history }: Pick<BugFolder, 'bugs' | 'history'>,
+  tonight: Tonight,
+): Pick<BugsState, 'news' | 'unexplained'> & { readonly bugs: Bug[] } {
+  const now = { at: tonight.at, commit: tonight.commit };
+  const nights = history?.nights ?? [];
+  const { entries, unexplained } = sortIntoEntries(bugs, tonight, now);
+  for (const entry of [...entries]) entries.push(...splitOff(entry, entries));
+  const news = entries.map((entry) => {
+    const notes = notesOf(entry);
+    const isDoubted = symptomsOf(entry.bug).some(
+      (symptom) =>
+        [...unexplained, ...entry.assumed].some((each) => looksLike(each, symptom)) ||
+        tonight.listed?.some((each) => isLike(symptom, each)),
+    );
+    if (isDoubted && !occurs(entry) && !entry.bug.fixed) notes.push('But the campaign had a violation like it.');
+    advance(entry, stateOf(entry, now, isDoubted), now, nights);
+    return newsOf(entry, notes);
+  });
+  for (const [place, each] of news.entries())
+    each.partOf = news.slice(0, place).find((other) => !other.partOf && goTogether(other, each, nights))?.name;
+  const rank = ({ state, reason }: BugNews) => BUG_STATES.indexOf(state) + (reason ? 0.5 : 0);
+  return {
+    bugs: entries.map(({ bug }) => bug),
+    news: news.sort((left, right) => rank(left) - rank(right)),
+    unexplained: [...new Set(unexplained.map(({ failure }) => `${nameOf(failure)} (${failure.checker})`))],
+  };
+}
+
+/** Moves the schedules that a change has fixed to an entry of their own, if others still fail. Those keep the name. */
+function splitOff(entry: Entry, entries: readonly Entry[]): Entry[] {
+  const { bug, replays, found } = entry;
+  if (!replays.some(({ conclusion }) => conclusion === 'occurs')) return [];
+  const left = [
+    ...bug.schedules.filter((each) => conclusionOf(each, entry) !== 'gone'),
+    ...found.flatMap(({ examined }) => examined?.schedule ?? []),
+  ];
+  // If a similar schedule fails, this one has more likely lost its timing than its cause.
+  const gone = bug.schedules.filter((each) => !left.some(({ shows }) => isSimilar(shows, each.shows)));
+  if (!gone[0]) return [];
+  bug.schedules = bug.schedules.filter((each) => !gone.includes(each));
+  const part = { ...bug, name: nameFor(gone[0], entries), reason: undefined, splitFrom: bug.name, schedules: gone };
+  const own = replays.filter(({ file }) => gone.some((each) => each.file === file));
+  return [{ bug: part, replays: own, found: [], assumed: [] }];
+}
+
+/** @param isDoubted whether the campaign had a violation like it that nobody has examined */
+function stateOf(entry: Entry, now: BugMoment, isDoubted: boolean): BugState {
+  const { bug, isNew, replays } = entry;
+  // The shards of a night may be merged a second time.
+  if (isNew || bug.lastSeen.at === now.at) return bug.state;
+  if (occurs(entry)) return bug.fixed ? 'returned' : 'open';
+  if (!bug.fixed) return isGone(entry) && !isDoubted ? 'fixed' : 'undecided';
+  if (replays.every(({ tries }) => tries === 0)) return bug.state;
+  return replays.some(({ conclusion }) => conclusion !== 'undecided') ? 'fixed' : 'undecided';
+}
+
+/** A schedule that seldom failed can show no fix. It must only have had clean tries. */
+function isGone(entry: Entry): boolean {
+  const { schedules } = entry.bug;
+  const gone = schedules.filter((each) => conclusionOf(each, entry) === 'gone');
+  const wasClean = ({ clean }: BugSchedule) => clean !== undefined && clean.reached + clean.diverted > 0;
+  return gone.length > 0 && schedules.every((each) => gone.includes(each) || (!canProve(each) && wasClean(each)));
+}
+
+/** Whether its schedules no longer fail, although the campaign found a failure like theirs. That may be another bug. */
+function isReplaced(entry: Entry): boolean {
+  return (
+    entry.found.length > 0 && entry.replays.length > 0 && entry.replays.every(({ conclusion }) => conclusion === 'gone')
+  );
+}
+
+function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly Night[]): void {
+  const { bug } = entry;
+  if (state === 'fixed' || state === 'returned' || isReplaced(entry)) bug.lapsedReason = bug.reason;
+  if (state === 'fixed') bug.fixed ??= now;
+  if (state === 'new' || state === 'returned') {
+    const isWithout = ({ verdict, states }: Night) =>
+      state === 'new' ? verdict !== 'unknown' : states[bug.name] === 'fixed';
+    const night = nights.findLast(
+      (each) => isWithout(each) && each.at !== now.at && (!now.commit || each.commit !== now.commit),
+    );
+    bug.lastWithout = night && { at: night.at, commit: night.commit };
+    bug.fixed = undefined;
+    for (const schedule of bug.schedules) schedule.clean = undefined;
+  }
+  if (occurs(entry)) {
+    bug.lastSeen = now;
+    // These stay clean on a build that has the bug, so their rate no longer holds.
+    for (const schedule of bug.schedules.filter((each) => conclusionOf(each, entry) === 'gone'))
+      Object.assign(schedule, { rate: undefined, clean: undefined });
+  }
+  bug.state = state;
+}
+
+function newsOf(entry: Entry, notes: string[]): BugNews {
+  const { lapsedReason: _, ...bug } = entry.bug;
+  const failed = entry.replays.filter(({ conclusion }) => conclusion === 'occurs');
+  const isListed =
+    bug.state === 'open' && entry.found.length + entry.assumed.length === 0 && failed.every(({ knownAs }) => knownAs);
+  const reason = acceptedFor(entry.bug) ?? (isListed ? failed[0]?.knownAs : undefined);
+  const verdict: Verdict = reason || bug.fixed ? 'valid' : occurs(entry) ? 'invalid' : 'unknown';
+  if (bug.reason && verdict !== 'valid')
+    notes.push('Its reason ended when its schedules stopped failing. To accept it again, write a new one.');
+  const [shown] = [...failed, ...entry.found.map(({ runId, examined }) => ({ runId, file: examined?.schedule.file }))];
+  const schedules = bug.schedules.toSorted(
+    (left, right) => Number(right.file === shown?.file) - Number(left.file === shown?.file),
+  );
+  return { ...bug, schedules, reason, verdict, notes, runId: shown?.runId };
+}
+
+function notesOf(entry: Entry): string[] {
+  const { bug, replays, found, assumed, isNew } = entry;
+  const tries = replays.reduce((sum, replay) => sum + replay.tries, 0);
+  const unshrunk = [...found, ...assumed].reduce((sum, { runs }) => sum + runs, -found.length);
+  const isClean = !isNew && !replays.some(({ conclusion }) => conclusion === 'occurs');
+  const doubts = [...new Set(replays.flatMap(({ why, tries: own }) => (own > 0 && why) || []))];
+  return [
+    isClean &&
+      (tries > 0
+        ? `It did not occur in ${count(tries, 'try', 'tries')} of its schedules.`
+        : 'Its schedules were not played.'),
+    isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
+    !occurs(entry) && doubts.length > 0 && `A schedule is undecided, because ${enumerated(doubts)}.`,
+    unshrunk > 0 &&
+      `${count(unshrunk, 'more violation')} of the campaign looked like it, and ${unshrunk === 1 ? 'was' : 'were'} not shrunk.`,
+    occurs(entry) &&
+      bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
+      'It is not shrunk yet. The next campaign tries again.',
+    occurs(entry) &&
+      !bug.schedules.some(canProve) &&
+      'It has failed too seldom with other timings, so no replay can yet show that it is gone.',
+  ].filter((note) => typeof note === 'string');
+}
+
+/** Whether two entries came in the same night and were fixed since, and neither has occurred while the other was fixed. */
+function goTogether(one: BugNews, other: BugNews, nights: readonly Night[]): boolean {
+  if (one.state !== other.state || one.verdict !== other.verdict) return false;
+  const all = [...nights.map(({ states }) => [states[one.name], states[other.name]]), [one.state, other.state]];
+  const fixedIn = all
+    .filter((pair) => pair.every((state) => state && state !== 'undecided'))
+    .map((pair) => pair.filter((state) => state === 'fixed').length);
+  const cameTogether = all.some(([first, second]) => first === second && (first === 'new' || first === 'returned'));
+  return cameTogether && fixedIn.includes(2) && !fixedIn.includes(1);
+}

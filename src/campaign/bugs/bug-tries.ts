@@ -1,0 +1,105 @@
+import { hash32 } from '../../core/kernel/hash.js';
+import type { Symptom } from '../../results/store/bugs.js';
+import type { ScheduledFault } from '../../results/store/schedule.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import type { Try } from '../../results/store/strategy-states.js';
+import { type Failure, nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { type Build, triesOf } from '../changed/builds.js';
+import { measure } from '../changed/measure.js';
+import { closest, independent } from '../changed/nearby.js';
+import { limitsFor, requestOfTry } from '../changed/try-request.js';
+import type { CampaignEnvironment } from '../environment.js';
+import type { RunRequest } from '../run-request.js';
+import { isInterrupted, type RunSummary } from '../run-summary.js';
+import { hasSameCheck, needOf } from './symptoms.js';
+
+type Wanted = Failure & Pick<Symptom, 'trigger'>;
+
+/** Performs a run on the campaign's threads, and cuts it off when no time is left. */
+export type Perform = (request: RunRequest, leftMs: () => number) => Promise<RunSummary>;
+
+export interface TrySettings extends Pick<CampaignEnvironment, 'catalogue' | 'signal'> {
+  readonly perform: Perform;
+  readonly leftMs: () => number;
+  /** Tries with another label have other timings. */
+  readonly label: string;
+  /** With another timing, the same damage may break another rule of the same check. These count. Default: all. */
+  readonly otherRules?: readonly Failure[];
+  /** Default: no run is stored. */
+  readonly keeps?: () => RunRequest['keeps'];
+  readonly onRun?: (run: RunSummary, tried: Try) => void;
+}
+
+/** So many tries without a fault must be clean before a failure is said to need it. */
+const TRIES_WITHOUT = 5;
+
+const TIMINGS_OF_LABEL = 10_000;
+
+/** Plays the schedules of one failure on tonight's build. */
+export class BugTries implements Build {
+  readonly width = 1;
+  readonly from: number;
+  readonly mostTries: number;
+  /** Whether a try was left out or cut off for lack of time. */
+  isCutShort = false;
+
+  constructor(
+    readonly run: ScheduledRun,
+    private readonly failure: Wanted,
+    private readonly settings: TrySettings,
+  ) {
+    this.from = 1 + (hash32(settings.label, run.seed) % 100_000) * TIMINGS_OF_LABEL;
+    this.mostTries = limitsFor(run, settings).old;
+  }
+
+  readonly play: Build['play'] = async (options, { kind = 'other', number }) => {
+    const { perform, leftMs, signal, keeps, onRun, label } = this.settings;
+    const title = `${label}: ${nameOf(this.failure)}, ${number === 0 ? 'its own timing' : `${kind} timing ${number % TIMINGS_OF_LABEL}`}`;
+    const request = { ...requestOfTry(this.failure, options, title), keeps: keeps?.() ?? 'never' };
+    const run = signal.aborted || leftMs() <= 0 ? undefined : await perform(request, leftMs);
+    this.isCutShort = !run || isInterrupted(run);
+    if (!run || this.isCutShort) return undefined;
+    const tried = outcomeOf(run, this.failure, this.settings.otherRules);
+    onRun?.(run, tried);
+    return tried;
+  };
+
+  /** Whether the schedule fails with the timing that it was stored with. */
+  async failsAsStored(): Promise<boolean> {
+    const [tried] = await triesOf(this.run, this, { kind: 'close', mostTries: 1 });
+    return tried?.outcome === 'failed';
+  }
+
+  /** The run without the faults of this need, with a timing that still fails. Undefined if none does. */
+  async without(need: string, run = this.run): Promise<ScheduledRun | undefined> {
+    const faults = run.schedule.faults.flatMap((each) => (needOf(each) === need ? lessThan(each) : each));
+    const { played } = await measure(
+      { ...run, schedule: { ...run.schedule, faults } },
+      {
+        mostTries: TRIES_WITHOUT,
+        timings: (options, number) => (number < 2 ? closest : independent)(options, number),
+        play: async (options, _, number) => {
+          const tried = await this.play(options, { number });
+          return tried && { ...tried, options };
+        },
+      },
+    );
+    return played.find(({ outcome }) => outcome === 'failed')?.options;
+  }
+}
+
+function outcomeOf({ tried, headline, counts }: RunSummary, wanted: Wanted, otherRules?: readonly Failure[]): Try {
+  if (!tried) return { outcome: 'missed', why: headline };
+  const { outcome, other } = tried;
+  const isOwn = other && hasSameCheck(other, wanted) && otherRules?.some((each) => sameFailure(each, other)) !== false;
+  if (outcome === 'failed' || isOwn) return { ...tried, outcome: 'failed' };
+  const { trigger } = wanted;
+  const isIdle = trigger !== undefined && counts.faults[trigger]?.confirmed === 0;
+  return isIdle ? { ...tried, outcome: 'missed', why: `its fault ${trigger} had no effect` } : tried;
+}
+
+/** A power failure may be needed only for its restart. */
+function lessThan({ lost: _, ...scheduled }: ScheduledFault): ScheduledFault[] {
+  const { fault } = scheduled;
+  return fault.kind === 'power' ? [{ ...scheduled, nemesis: 'kill', fault: { kind: 'kill', nodes: fault.nodes } }] : [];
+}

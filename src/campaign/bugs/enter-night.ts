@@ -1,0 +1,105 @@
+import { join } from 'node:path';
+import { AssayError } from '../../core/kernel/errors.js';
+import { groupBy } from '../../core/kernel/maps.js';
+import { workOf } from '../../results/report/campaign/sum-counts.js';
+import { BUGS_COPY, type BugFolder, readBugFolder, writeBugFolder } from '../../results/store/bug-folder.js';
+import type { BugReplay, BugsState, Night } from '../../results/store/bugs.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import type { RunFolder } from '../../results/store/results.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { replayFileCommand } from '../../run/record/replay-command.js';
+import { afterNight } from './after-night.js';
+import { bisectCommand } from './git.js';
+import { givenOptionsOf } from './given-options.js';
+
+const MOST_NIGHTS = 90;
+
+/** @throws AssayError if the folder is damaged, or has the bugs of another system */
+export async function openBugFolder(path: string, system: string): Promise<BugFolder> {
+  const folder = await readBugFolder(path);
+  const other = [folder.history, ...folder.schedules.values()].find((each) => each && each.system !== system);
+  if (!other) return folder;
+  const message = `${path} has the bugs of ${other.system}, not of ${system}`;
+  throw new AssayError('bad-argument', message, 'Give each system a folder of its own.');
+}
+
+/**
+ * Writes what a whole campaign has shown into its folder of bugs, and the news into `state`. The campaign's own folder
+ * gets a copy: CI uploads that, and no checkout of `git bisect` changes it.
+ *
+ * @param judged gives the record with the verdict that `state` leads to
+ * @throws AssayError if the folder cannot be read or written
+ */
+export async function enterNight(own: RunFolder, state: BugsState, judged: () => CampaignRecord): Promise<void> {
+  // Another campaign or the user may have changed the folder since this campaign began.
+  const before = await openBugFolder(state.folder, judged().system);
+  requireReplayed(before, state);
+  const { bugs, ...told } = afterNight(before, state);
+  Object.assign(state, told);
+  const record = judged();
+  const all = before.history?.nights ?? [];
+  // Shards may be merged again, as with one that was missing. That replaces their night, unless another has followed.
+  const earlier = all.at(-1)?.at === state.at ? all.slice(0, -1) : all;
+  const night: Night = {
+    at: state.at,
+    commit: state.commit,
+    number: (earlier.at(-1)?.number ?? 0) + 1,
+    campaign: record.id,
+    verdict: record.bugs?.verdict ?? record.verdict,
+    ...workOf(record),
+    states: Object.fromEntries(bugs.map((bug) => [bug.name, bug.state])),
+  };
+  const isPast = earlier.some(({ at }) => at === night.at);
+  const nights = isPast ? all : [...earlier, night].slice(-MOST_NIGHTS);
+  const schedules = new Map(before.schedules);
+  for (const { examined } of state.occurrences)
+    if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
+  const history = { system: record.system, systemOptions: givenOptionsOf(record), traces: record.hunt?.traces, nights };
+  const copy = own.file(BUGS_COPY);
+  for (const news of state.news.filter(({ verdict }) => verdict === 'invalid')) {
+    news.replay = replayFileCommand(join(state.folder, news.name));
+    news.bisect = bisectCommand(news, replayFileCommand(join(copy, news.name)), history.systemOptions);
+  }
+  try {
+    if (!isPast) writeBugFolder({ path: state.folder, bugs, schedules, history });
+    state.nights = nights;
+  } finally {
+    if (state.news.some(({ fixed }) => !fixed)) writeBugFolder({ path: copy, bugs, schedules, history });
+  }
+}
+
+/** Joins what the shards have shown. {@link enterNight} then gives the news. */
+export async function sumOfBugs(
+  parts: readonly CampaignRecord[],
+  path: string | undefined,
+): Promise<BugsState | undefined> {
+  const states = parts.flatMap(({ bugs }) => bugs ?? []).sort((left, right) => right.at.localeCompare(left.at));
+  if (!states[0] && path)
+    throw new AssayError('bad-argument', 'the shards were made without --bugs', 'Give it to each shard too.');
+  if (!states[0] || !parts[0]) return undefined;
+  const folder = await openBugFolder(path ?? states[0].folder, parts[0].system);
+  const entered = states.find(({ at }) => folder.history?.nights.some((night) => night.at === at));
+  const rank = ({ conclusion }: BugReplay) => ['occurs', 'gone', 'passed', 'undecided'].indexOf(conclusion);
+  const replays = states
+    .flatMap((state) => state.replays)
+    .sort((left, right) => rank(left) - rank(right) || right.tries - left.tries);
+  const sum = {
+    ...(entered ?? states[0]),
+    folder: folder.path,
+    listed: states.flatMap(({ listed = [] }) => listed),
+    replays: [...groupBy(replays, ({ file }) => file).values()].flatMap((alike) => alike.slice(0, 1)),
+    occurrences: parts.flatMap(({ bugs }) => bugs?.occurrences ?? []),
+    news: states.flatMap(({ news }) => news),
+    unexplained: states.flatMap(({ unexplained }) => unexplained),
+  };
+  requireReplayed(folder, sum);
+  return sum;
+}
+
+/** @throws AssayError `bad-argument` if a schedule that failed tonight is not in the folder, which would hide that failure */
+function requireReplayed({ path, schedules, history }: BugFolder, { replays, at }: BugsState): void {
+  const lost = replays.find(({ file, conclusion }) => conclusion === 'occurs' && !schedules.has(file));
+  if (!lost || history?.nights.some((night) => night.at === at)) return;
+  const message = `${lost.file} has failed in this campaign, but is in no bug of ${path}`;
+  throw new AssayError('bad-argument', message, 'Give --bugs the folder with which the campaign began.');
+}

@@ -1,0 +1,161 @@
+// Decides to which entry a failure belongs. README.md has the rules, and the reasons for them.
+import {
+  acceptedFor,
+  type Bug,
+  type BugMoment,
+  type BugReplay,
+  type BugSchedule,
+  type Occurrence,
+  type Symptom,
+  symptomsOf,
+} from '../../results/store/bugs.js';
+import { looksLike } from './occurrences.js';
+import { isWeak, shareOf } from './rates.js';
+import { covers, hasSameCheck, hasSameNeed, isLike, isNoWorse, isSimilar, metBy } from './symptoms.js';
+
+const MOST_SCHEDULES = 4;
+
+/** A bug, and what one night has shown of it. */
+export interface Entry {
+  readonly bug: Bug;
+  readonly isNew?: boolean;
+  readonly replays: readonly BugReplay[];
+  /** Occurrences whose runs were shrunk, and those that only look like the bug. */
+  readonly found: Occurrence[];
+  readonly assumed: Occurrence[];
+}
+
+/** Gives each occurrence to an entry, or makes a new one for it. The given bugs stay as they are. */
+export function sortIntoEntries(
+  bugs: readonly Bug[],
+  { replays, occurrences }: { readonly replays: readonly BugReplay[]; readonly occurrences: readonly Occurrence[] },
+  now: BugMoment,
+): { readonly entries: Entry[]; readonly unexplained: Occurrence[] } {
+  const entries = structuredClone(bugs).map((bug): Entry => {
+    const own = bug.schedules.flatMap((schedule) => {
+      const replay = replays.find(({ file }) => file === schedule.file);
+      if (replay) Object.assign(schedule, { rate: replay.rate, clean: replay.clean });
+      return replay ?? [];
+    });
+    return { bug, replays: own, found: [], assumed: [] };
+  });
+  for (const occurrence of occurrences) {
+    if (!occurrence.examined) continue;
+    const schedule = structuredClone(occurrence.examined.schedule);
+    const owner = ownerOf(occurrence, schedule, entries);
+    if (owner) {
+      add(schedule, owner);
+      owner.found.push(occurrence);
+    } else {
+      const bug = { name: nameFor(schedule, entries), firstSeen: now, lastSeen: now, schedules: [schedule] };
+      entries.push({ bug: { ...bug, state: 'new' }, isNew: true, replays: [], found: [occurrence], assumed: [] });
+    }
+  }
+  const unexplained: Occurrence[] = [];
+  for (const occurrence of occurrences.filter(({ examined }) => !examined)) {
+    const alike = entries.filter((entry) => explains(entry, occurrence));
+    ((alike.find(({ bug }) => !acceptedFor(bug)) ?? alike[0])?.assumed ?? unexplained).push(occurrence);
+  }
+  return { entries, unexplained };
+}
+
+export function occurs({ replays, found }: Entry): boolean {
+  return found.length > 0 || replays.some(({ conclusion }) => conclusion === 'occurs');
+}
+
+/** What tonight's tries showed of a schedule. One that was found tonight `occurs`. */
+export function conclusionOf({ file }: BugSchedule, { replays, found }: Entry): BugReplay['conclusion'] | undefined {
+  if (found.some(({ examined }) => examined?.schedule.file === file)) return 'occurs';
+  return replays.find((replay) => replay.file === file)?.conclusion;
+}
+
+/** "lost-write-3fa2". Two branches of a project hardly give different bugs the same name. */
+export function nameFor({ shows, file }: BugSchedule, entries: readonly Entry[]): string {
+  const words = shows.rule
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .toLowerCase()
+    .match(/[a-z\d]+/g) ?? ['bug'];
+  const first = `${words.slice(0, 4).join('-').slice(0, 40)}-${file.slice(0, 4)}`;
+  let name = first;
+  for (let number = 2; entries.some(({ bug }) => bug.name === name); number++) name = `${first}-${number}`;
+  return name;
+}
+
+/** Whether an occurrence is counted for the entry although its run was not shrunk. */
+function explains(entry: Entry, occurrence: Occurrence): boolean {
+  const { bug, found, replays } = entry;
+  const isAlike = symptomsOf(bug).some((symptom) => looksLike(occurrence, symptom));
+  if (!acceptedFor(bug)) return isAlike && occurs(entry);
+  const mayOccur = occurs(entry) || replays.some(({ conclusion }) => conclusion !== 'gone');
+  // Its run has called it new, so it takes a shrunk one of the same rule and after the same fault to say otherwise.
+  const isTwin = ({ failure, near }: Occurrence) =>
+    failure.rule === occurrence.failure.rule && metBy(near)[0] === metBy(occurrence.near)[0];
+  return isAlike && (occurrence.isKnown ? mayOccur : found.some(isTwin));
+}
+
+function ownerOf(
+  { failure, tryOf }: Occurrence,
+  { shows, alsoShows, build, isUnshrunk }: BugSchedule,
+  entries: readonly Entry[],
+): Entry | undefined {
+  const has = ({ bug }: Entry, holds: (symptom: Symptom) => boolean) => symptomsOf(bug).some(holds);
+  const isSame = (entry: Entry): boolean => {
+    const isAccepted = acceptedFor(entry.bug) !== undefined;
+    // Nobody knew which of its faults such a schedule needs.
+    const isShrunkFrom = (each: BugSchedule) =>
+      each.isUnshrunk &&
+      isLike(each.shows, shows) &&
+      (each.file === tryOf || (!isAccepted && shows.needs.every((need) => each.shows.needs.includes(need))));
+    const isCoveredBy = (symptom: Symptom) =>
+      covers(symptom, shows) && (!isAccepted || [shows, failure].every((seen) => isNoWorse(symptom, seen)));
+    return has(entry, isCoveredBy) || entry.bug.schedules.some(isShrunkFrom);
+  };
+  const isAlike = (entry: Entry) =>
+    has(entry, (symptom) => [shows, ...alsoShows].some((own) => isSimilar(symptom, own)));
+  const cameWith = (entry: Entry) =>
+    (isUnshrunk || entry.bug.fixed !== undefined || entry.bug.schedules.some((each) => each.build === build)) &&
+    has(entry, (symptom) => hasSameCheck(symptom, shows) || (!isUnshrunk && hasSameNeed(symptom, shows)));
+  // A reason covers only what the user saw when they gave it.
+  const unaccepted = entries.filter(({ bug }) => !acceptedFor(bug));
+  const failing = unaccepted.filter(occurs);
+  return (
+    entries.filter(occurs).find(isSame) ??
+    failing.find(isAlike) ??
+    entries.find((entry) => !entry.bug.fixed && isSame(entry)) ??
+    unaccepted.find((entry) => !entry.bug.fixed && isAlike(entry)) ??
+    failing.find(cameWith) ??
+    entries.find(isSame)
+  );
+}
+
+/** Keeps the schedule if it is of a new kind, or if those of its kind are weak. Otherwise the entry only learns its symptoms. */
+function add(schedule: BugSchedule, entry: Entry): void {
+  const { schedules } = entry.bug;
+  if (schedules.some(({ file }) => file === schedule.file)) return;
+  const isAccepted = acceptedFor(entry.bug) !== undefined;
+  if (isAccepted) schedule.alsoShows = [];
+  const fails = (each: BugSchedule) => conclusionOf(each, entry) === 'occurs';
+  const worth = (each: BugSchedule) => (each.isUnshrunk ? -1 : shareOf(each)) + Number(fails(each));
+  const similar = schedules
+    .filter((each) => isSimilar(each.shows, schedule.shows) || (each.isUnshrunk && isLike(each.shows, schedule.shows)))
+    .sort((left, right) => worth(left) - worth(right));
+  const [worst] = similar;
+  const isFull = schedules.length >= MOST_SCHEDULES;
+  const isNeedless =
+    similar.some((each) => fails(each) && !isWeak(each)) || (schedule.isUnshrunk && worst) || (isFull && !worst);
+  if (isNeedless && occurs(entry)) {
+    const closest = similar.at(-1) ?? schedules.find(({ shows }) => hasSameNeed(shows, schedule.shows));
+    if (!isAccepted) learn(closest ?? (schedules[0] as BugSchedule), schedule);
+    return;
+  }
+  schedules.push(schedule);
+  if (!worst || !(isFull || similar.length > 1 || worst.isUnshrunk)) return;
+  schedules.splice(schedules.indexOf(worst), 1);
+  learn(schedule, worst);
+}
+
+function learn(kept: BugSchedule, dropped: BugSchedule): void {
+  for (const symptom of dropped.isUnshrunk ? dropped.alsoShows : [dropped.shows, ...dropped.alsoShows])
+    if (![kept.shows, ...kept.alsoShows].some((each) => covers(each, symptom) && each.rule === symptom.rule))
+      kept.alsoShows.push(symptom);
+}

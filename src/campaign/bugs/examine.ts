@@ -1,0 +1,142 @@
+import { createHash } from 'node:crypto';
+import type { BugSchedule, Occurrence } from '../../results/store/bugs.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
+import { type Failure, failureIn, findingOf, sameFailure } from '../../results/verdict/failure.js';
+import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
+import { withSteps } from '../changed/decisive-moment.js';
+import { attempt, readFailingRun } from '../shrink/attempt.js';
+import { type ShrinkSettings, shrinkFailure } from '../shrink/shrink-failure.js';
+import { isShort } from '../shrink/size.js';
+import { untilViolation } from '../strategies/prove-fix/tried-failures.js';
+import { BugTries, type TrySettings } from './bug-tries.js';
+import { givenOptionsOf } from './given-options.js';
+import { metBy, needOf, needsOf, symptomOf } from './symptoms.js';
+
+/** Of the time for one occurrence, shrinking may take this share. The rest is for its needs and its rate. */
+const SHRINKING = 0.55;
+
+/** With more faults, shrinking has given up. Each further try would be costly, and say little. */
+const MOST_FAULTS = 10;
+
+export interface ExaminingSettings
+  extends TrySettings,
+    Pick<ShrinkSettings, 'store' | 'threads' | 'headroom' | 'onProgress'> {
+  readonly record: CampaignRecord;
+  /** Called with each run that is stored on the way. */
+  readonly onStored: (runId: string) => void;
+}
+
+/** A schedule, and the stored run that has played it. */
+export interface Examined {
+  readonly schedule: BugSchedule;
+  readonly options: ScheduledRun;
+  readonly runId: string;
+}
+
+/** Shrinks the run of an occurrence, and finds which faults its violation needs. Without time, the schedule stays long. */
+export async function examine(occurrence: Occurrence, runId: string, settings: ExaminingSettings): Promise<Examined> {
+  const { store, leftMs, signal } = settings;
+  const found = await store.open(runId).readRecord();
+  const shrunk = leftMs() > 0 && !signal.aborted ? await shrink(found, occurrence, settings) : found;
+  const { schedule } = shrunk.options;
+  if (!schedule?.shows || shrunk === found) return await unshrunk(found, occurrence, settings);
+  const failure = schedule.shows;
+  const tries = new BugTries({ ...shrunk.options, schedule }, failure, settings);
+  const isLong = schedule.faults.length > MOST_FAULTS;
+  const needed = isLong ? undefined : await withNeededFaults(tries, failure, settings);
+  const least = needed ?? shrunk;
+  const isSettled = !(isLong || tries.isCutShort) || isShort(await readFailingRun(store.open(least.id), failure));
+  const examined = examinedOf(least, least.options as ScheduledRun, failure, settings);
+  const { shows, alsoShows } = examined.schedule;
+  // Shrinking may end at a related rule.
+  if (![shows, ...alsoShows].some((each) => sameFailure(each, occurrence.failure)))
+    alsoShows.push({ ...shows, ...occurrence.failure });
+  if (!isSettled) examined.schedule.isUnshrunk = true;
+  return examined;
+}
+
+async function shrink(
+  found: RunRecord,
+  { failure, fromUs }: Occurrence,
+  settings: ExaminingSettings,
+): Promise<RunRecord> {
+  const { store, leftMs, record, onStored } = settings;
+  const keptMs = Number.isFinite(leftMs()) ? (1 - SHRINKING) * leftMs() : 0;
+  const { story, smallest } = await shrinkFailure(found, failure, {
+    ...settings,
+    leftMs: () => leftMs() - keptMs,
+    limits: { leftMs },
+    fromUs,
+    keptOptions: Object.keys(givenOptionsOf(record)),
+    leastNodes: (record.search ?? record.plan?.options)?.nodes,
+    tellsStory: true,
+  });
+  for (const run of [story, smallest]) if (run?.runId) onStored(run.runId);
+  return story && story.runId !== found.id ? await store.open(story.runId).readRecord() : found;
+}
+
+/**
+ * Shrinking keeps a fault if one or two tries without it are clean, which may be luck. But the needs tell bugs apart, so
+ * each gets more tries. Undefined if all faults stay.
+ */
+async function withNeededFaults(
+  tries: BugTries,
+  failure: Failure,
+  settings: ExaminingSettings,
+): Promise<RunRecord | undefined> {
+  let { run } = tries;
+  const tried = new Set<string>();
+  const next = () => needsOf(run.schedule.faults).find((need) => !tried.has(need));
+  for (let need = next(); need; need = next()) {
+    tried.add(need);
+    run = (await tries.without(need, run)) ?? run;
+  }
+  if (run === tries.run) return undefined;
+  const { catalogue, store, signal } = settings;
+  const storing = { catalogue, store, signal, onStored: ({ id }: RunRecord) => settings.onStored(id) };
+  // A run notes what its faults meet only if its schedule has no such notes.
+  const faults = run.schedule.faults.map(({ met: _, after: __, ...each }) => each);
+  const noted = await attempt({ ...run, schedule: { ...run.schedule, faults } }, failure, storing);
+  return (noted ?? (await attempt(run, failure, storing)))?.record;
+}
+
+async function unshrunk(
+  found: RunRecord,
+  { failure, near, fromUs }: Occurrence,
+  settings: ExaminingSettings,
+): Promise<Examined> {
+  const folder = settings.store.open(found.id);
+  const whole = await untilViolation(folder, failure, fromUs);
+  const schedule = found.virtualTime ? await withSteps(whole.schedule, folder, failure) : whole.schedule;
+  const examined = examinedOf(found, { ...whole, schedule }, failure, settings);
+  const faults = schedule.faults.filter((each) => metBy(near).includes(needOf(each)));
+  return {
+    ...examined,
+    schedule: { ...examined.schedule, shows: symptomOf(failure, faults), alsoShows: [], isUnshrunk: true },
+  };
+}
+
+function examinedOf(run: RunRecord, options: ScheduledRun, failure: Failure, { record }: ExaminingSettings): Examined {
+  const given = givenOptionsOf(record);
+  const finding = findingOf(run.checks, failure);
+  const anomaly = finding?.anomaly;
+  const others = findingsOf(run.checks)
+    .map(failureIn)
+    .filter((other) => !sameFailure(failure, other));
+  const schedule: BugSchedule = {
+    file: `${hashOf(scheduleText(options))}.schedule.json`,
+    headline: finding ? describeFinding(finding) : (run.narrative[0] ?? failure.rule),
+    story: [...(run.story ?? anomaly?.brief ?? anomaly?.story ?? [])],
+    shows: symptomOf(failure, options.schedule.faults),
+    alsoShows: others.map((other) => symptomOf(other, options.schedule.faults)),
+    given: Object.keys(given),
+    build: hashOf(JSON.stringify([record.bugs?.commit, run.facts.programHash, given])),
+  };
+  return { schedule, options, runId: run.id };
+}
+
+function hashOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 8);
+}

@@ -1,0 +1,37 @@
+import { execFileSync } from 'node:child_process';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import type { BugNews } from '../../results/store/bugs.js';
+import { shortCommit } from '../../results/words/describe-bugs.js';
+import { quote } from '../../run/record/replay-command.js';
+import type { SystemOptions } from './given-options.js';
+import { canProve } from './rates.js';
+
+/** The commit of the working folder. An image or a job of CI may have no repository, but a variable. */
+export function currentCommit(): string | undefined {
+  const { ASSAY_COMMIT, GITHUB_SHA, CI_COMMIT_SHA } = process.env;
+  const named = [ASSAY_COMMIT, git('rev-parse', 'HEAD'), GITHUB_SHA, CI_COMMIT_SHA];
+  return named.find((commit) => /^[\da-f]{7,64}$/.test(commit ?? ''));
+}
+
+/**
+ * The command with which git finds the commit that brought a bug. Undefined if no commit without it is known, or none could be called good.
+ *
+ * @param replay the command that plays the bug
+ */
+export function bisectCommand(
+  { lastSeen, lastWithout, schedules }: BugNews,
+  replay: string,
+  options: SystemOptions,
+): string | undefined {
+  if (!lastSeen.commit || !lastWithout?.commit || !schedules.some(canProve)) return undefined;
+  const program = options.source ?? options.bin;
+  const needsNoBuild = typeof program === 'string' && git('ls-files', '--', program);
+  const test = needsNoBuild ? `${replay} --bisect` : `sh -c ${quote(`make || exit 125; ${replay} --bisect`)}`;
+  return `git bisect start ${shortCommit(lastSeen.commit)} ${shortCommit(lastWithout.commit)} && git bisect run ${test}`;
+}
+
+function git(...words: readonly string[]): string | undefined {
+  return orUndefined(() =>
+    execFileSync('git', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim(),
+  );
+}

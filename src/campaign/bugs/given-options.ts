@@ -1,0 +1,20 @@
+import { lookUp } from '../../core/kernel/maps.js';
+import type { BugFolder } from '../../results/store/bug-folder.js';
+import type { BugSchedule } from '../../results/store/bugs.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+
+export type SystemOptions = RunOptions['systemOptions'];
+
+/** The system's options that the command line gave a hunt or a certification. */
+export function givenOptionsOf({ search, plan }: CampaignRecord): SystemOptions {
+  return (search ?? plan?.options)?.systemOptions ?? {};
+}
+
+/** A bug's schedule with these options in place of those that were given when it was found. The drawn ones stay. */
+export function runWith(options: SystemOptions, { file, given }: BugSchedule, { schedules }: BugFolder): ScheduledRun {
+  const run = lookUp(schedules, file);
+  const drawn = Object.entries(run.systemOptions).filter(([name]) => !given.includes(name));
+  return { ...run, systemOptions: { ...Object.fromEntries(drawn), ...options } };
+}

@@ -1,0 +1,52 @@
+import type { Occurrence, Symptom } from '../../results/store/bugs.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { type Failure, failureOf, isFindingOf, nameOf } from '../../results/verdict/failure.js';
+import { inTime } from '../../results/verdict/findings.js';
+import { setAside } from '../../results/verdict/known-findings.js';
+import type { RunRequest } from '../run-request.js';
+import { isLike, metBy } from './symptoms.js';
+
+type Anomalies = RunRecord['checks'][number]['anomalies'];
+
+/**
+ * The violations of a run, told apart by the faults that came with them. Those that `--known` lists are left out.
+ *
+ * @param failures the run's new failures, in the order of time
+ */
+export function occurrencesIn(record: RunRecord, failures: readonly Failure[], request: RunRequest): Occurrence[] {
+  const { known: list = [], judgesService, samples } = request;
+  if (!samples || record.verdict !== 'invalid') return [];
+  const { known, matched, checks } = setAside(record.checks, list, judgesService);
+  // A run that never had the fault of an open bug is the best proof of another bug.
+  const injected = metBy(Object.keys(record.counts.faults));
+  const lacking = samples.needs.filter((need) => !injected.includes(need));
+  const occurrencesOf = (failure: Failure, anomalies: Anomalies, marks: Partial<Occurrence>): Occurrence[] =>
+    (anomalies.length > 0 ? inTime(anomalies, (each) => each) : [undefined]).map((anomaly) => {
+      const near = [...(anomaly?.circumstances?.triggers ?? [])];
+      const key = JSON.stringify([failure.checker, nameOf(failure), metBy(near)[0], lacking, Object.keys(marks)]);
+      const headline = anomaly?.title ?? nameOf(failure);
+      return { key, failure: failureOf(failure), headline, near, fromUs: anomaly?.fromUs, runs: 1, ...marks };
+    });
+  const all = [
+    ...failures.flatMap((failure, place) => {
+      const anomalies = checks.flatMap(({ checker, anomalies: own }) =>
+        own.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
+      );
+      const [first, ...others] = inTime(anomalies, (each) => each);
+      return [
+        ...occurrencesOf(failure, first ? [first] : [], place > 0 ? { isLater: true } : {}),
+        ...others.flatMap((each) => occurrencesOf(failure, [each], { isLater: true })),
+      ];
+    }),
+    ...known.flatMap((at, place) =>
+      list[at]?.bug ? occurrencesOf(list[at], matched[place] as Anomalies, { isKnown: true }) : [],
+    ),
+  ];
+  return all.filter(({ key }, place) => all.findIndex((each) => each.key === key) === place);
+}
+
+/** Whether the occurrence may be this symptom, as far as one can tell without shrinking its run. */
+export function looksLike({ failure, near }: Occurrence, symptom: Symptom): boolean {
+  const [need] = symptom.needs;
+  return isLike(symptom, failure) && (need === undefined || metBy(near).includes(need));
+}

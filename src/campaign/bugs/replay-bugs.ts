@@ -1,0 +1,23 @@
+import { BUG_REPLAY } from '../../results/store/bugs.js';
+import { runCampaign } from '../campaign.js';
+import { type Campaign, createCampaign } from '../campaign-files.js';
+import type { BugsToPlay, CampaignEnvironment } from '../environment.js';
+import type { Strategy } from '../strategy.js';
+
+const NO_RUNS: Strategy = { rules: { conclude: ({ finished }) => ({ finished }) }, turns: () => [] };
+
+/** A campaign that only replays bugs. It does not change their folder. */
+export function replayBugs(
+  { system, command }: { readonly system: string; readonly command: string },
+  environment: CampaignEnvironment & { readonly bugs: BugsToPlay },
+): Promise<Campaign> {
+  const backends = [...new Set([...environment.bugs.schedules.values()].map(({ backend }) => backend))];
+  const { folder, record } = createCampaign(environment.store, {
+    system,
+    backends,
+    profile: BUG_REPLAY,
+    seed: 0,
+    command,
+  });
+  return runCampaign(folder, record, NO_RUNS, environment);
+}

@@ -1,0 +1,88 @@
+// Which faults a failure needs, and when two failures look like one bug.
+import type { Trigger } from '../../core/contracts/triggers.js';
+import { type Fault, stallsThread } from '../../core/ports/faults.js';
+import type { Symptom } from '../../results/store/bugs.js';
+import type { ScheduledFault } from '../../results/store/schedule.js';
+import { type Failure, failureOf, sameFailure } from '../../results/verdict/failure.js';
+import { relatedFailure } from '../shrink/related-failure.js';
+
+/** Faults that do the same to a protocol are one need. Any other kind of fault is a need of its own. */
+const NEEDS: Readonly<Record<string, string>> = {
+  kill: 'restart',
+  cut: 'isolation',
+  loss: 'isolation',
+  pause: 'isolation',
+  reorder: 'delay',
+  'late-requests': 'delay',
+  'clock-jump': 'clock',
+  'clock-rate': 'clock',
+  'disk-full': 'disk-error',
+};
+
+/** These mostly prepare a failure, as by changing the leader. The least telling comes first, and all others tell more. */
+const COMMON = ['transfer-leadership', 'isolation', 'delay', 'disk-slow', 'restart', 'stall', 'power'];
+
+/** The rule of a history that no simpler rule describes, such as that of a counter. */
+const UNNAMED = 'not-linearizable';
+
+export function needOf({ fault, at }: Pick<ScheduledFault, 'fault' | 'at'>): string {
+  return stallsThread(fault) || (fault.kind === 'pause' && at) ? 'stall' : (NEEDS[fault.kind] ?? fault.kind);
+}
+
+/** The needs that these triggers or kinds of fault may meet. */
+export function metBy(triggers: readonly string[]): string[] {
+  const also: Record<string, string> = { pause: 'stall', power: 'restart' };
+  return triggers.flatMap((trigger) => [NEEDS[trigger] ?? trigger, also[trigger] ?? []].flat());
+}
+
+/** The most telling first. A power failure includes a restart. */
+export function needsOf(faults: readonly ScheduledFault[]): string[] {
+  const needs = new Set(faults.map(needOf));
+  if (needs.has('power')) needs.delete('restart');
+  const rank = (need: string) => (COMMON.includes(need) ? COMMON.indexOf(need) : COMMON.length);
+  return [...needs].sort((left, right) => rank(right) - rank(left) || left.localeCompare(right));
+}
+
+export function symptomOf(failure: Failure, faults: readonly ScheduledFault[]): Symptom {
+  const needs = needsOf(faults);
+  const main = faults.findLast((each) => needOf(each) === needs[0]);
+  return { ...failureOf(failure), needs, ...(main && { trigger: triggerOf(main.fault) }) };
+}
+
+/** Whether it is the same violation, or the one that other operations would have made of it. */
+export function isLike(wanted: Failure, seen: Failure): boolean {
+  const related = relatedFailure(wanted);
+  if (related && sameFailure(related, seen)) return true;
+  if (wanted.checker === seen.checker && seen.rule === UNNAMED) return true;
+  return sameFailure(wanted, seen) && (wanted.place !== undefined || seen.place === undefined);
+}
+
+/** Whether a reason for the first also accepts the second. Whoever accepts stale reads has not accepted lost writes. */
+export function isNoWorse(accepted: Failure, seen: Failure): boolean {
+  return isLike(accepted, seen) && (seen.rule !== 'lost-write' || accepted.rule === seen.rule);
+}
+
+/** Whether the later one is the same violation, and needs no other faults. */
+export function covers(earlier: Symptom, later: Symptom): boolean {
+  return (
+    isLike(earlier, later) && hasSameNeed(earlier, later) && later.needs.every((need) => earlier.needs.includes(need))
+  );
+}
+
+/** Compares the most telling needs. */
+export function hasSameNeed(one: Pick<Symptom, 'needs'>, other: Pick<Symptom, 'needs'>): boolean {
+  return one.needs[0] === other.needs[0];
+}
+
+/** Two crashes, assertions or steps of a trace must also be at the same place. */
+export function hasSameCheck(one: Failure, other: Failure): boolean {
+  return one.checker === other.checker && one.place === other.place;
+}
+
+export function isSimilar(one: Symptom, other: Symptom): boolean {
+  return hasSameNeed(one, other) && hasSameCheck(one, other);
+}
+
+function triggerOf({ kind }: Fault): Trigger {
+  return kind === 'kill' ? 'restart' : kind;
+}

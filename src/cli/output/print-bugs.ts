@@ -1,0 +1,57 @@
+import { join } from 'node:path';
+import { traitsByName } from '../../core/contracts/traits.js';
+import { renderAbridgedStory, renderHeadline } from '../../results/report/terminal.js';
+import { pc } from '../../results/report/terminal-colours.js';
+import { BUG_FILES } from '../../results/store/bug-folder.js';
+import type { BugNews, BugsState } from '../../results/store/bugs.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { runsOfUnaccepted } from '../../results/verdict/with-bugs.js';
+import {
+  BISECT_ADVICE,
+  describeBug,
+  describeState,
+  describeUnexplained,
+  shownBugs,
+  staysFixed,
+} from '../../results/words/describe-bugs.js';
+import { debugLine, pathWord, reportLine } from './run-word.js';
+
+type Line = string | false | undefined;
+
+/** A paragraph for each bug, but for those that were fixed before. Only a new or returned bug gets its story. */
+export function bugLines(
+  { backends, shard }: CampaignRecord,
+  bugs: BugsState,
+  { results, verbose }: { readonly results: string; readonly verbose: boolean },
+): Line[] {
+  const isReplayable = backends.every((backend) => traitsByName(backend).replayable);
+  const linesOf = (news: BugNews): Line[] => {
+    const { name, state, verdict, runId, replay, bisect } = news;
+    const { headline = '', story = [] } = news.schedules[0] ?? {};
+    const colour = verdict === 'invalid' ? pc.red : state === 'fixed' ? pc.green : pc.yellow;
+    const hasStory = story.length > 0 && (verbose || state === 'new' || state === 'returned');
+    const folder = join(bugs.folder, name);
+    const reason = pathWord(join(folder, BUG_FILES.reason));
+    return [
+      `\n${colour(describeState(news))}: ${pc.bold(name)}`,
+      hasStory ? renderAbridgedStory(story) : renderHeadline(headline),
+      ...describeBug(news, bugs).map((sentence) => `  ${sentence}`),
+      runId && reportLine(results, runId),
+      runId && isReplayable && verdict === 'invalid' && `  ${debugLine(results, runId)}`,
+      replay && `  Replay: ${replay}`,
+      bisect && `  Bisect: ${bisect}`,
+      bisect?.includes('make ||') && pc.dim(`    ${BISECT_ADVICE}`),
+      replay && pc.dim(`  To accept it, write a reason into ${reason}`),
+      verdict === 'unknown' &&
+        bugs.nights.length > 0 &&
+        pc.dim(`  If it stays undecided, write a reason into ${reason}, or delete its folder.`),
+    ];
+  };
+  const unexplained = describeUnexplained(bugs);
+  return [
+    ...shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) && !verbose ? [] : linesOf(news))),
+    unexplained && `\n${unexplained}`,
+    ...runsOfUnaccepted(bugs).others.map((runId) => reportLine(results, runId)),
+    shard && `\nA shard does not change ${bugs.folder}. \`assay merge\` does, and gives new bugs their lasting names.`,
+  ];
+}

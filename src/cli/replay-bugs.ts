@@ -1,0 +1,134 @@
+import { statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { Command } from 'commander';
+import { NeedsContainer } from '../backends/needs-container.js';
+import { runWith } from '../campaign/bugs/given-options.js';
+import { replayBugs } from '../campaign/bugs/replay-bugs.js';
+import { symptomOf } from '../campaign/bugs/symptoms.js';
+import type { BugsToPlay } from '../campaign/environment.js';
+import { failureInFile, failureInRun, untilViolation } from '../campaign/strategies/prove-fix/tried-failures.js';
+import { AssayError } from '../core/kernel/errors.js';
+import { type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';
+import type { Bug, BugNews } from '../results/store/bugs.js';
+import type { ResultsStore } from '../results/store/results.js';
+import { isScheduleFile, SCHEDULE_FILE } from '../results/store/schedule-file.js';
+import { nameOf } from '../results/verdict/failure.js';
+import { type Catalogue, find } from '../run/catalogue/catalogue.js';
+import { catalogueFor } from '../run/catalogue/namesakes.js';
+import { planRun } from '../run/plan/plan-run.js';
+import { replayFileCommand } from '../run/record/replay-command.js';
+import { BISECT_SKIP, EXIT } from './exit-codes.js';
+import { flagsOfStoredSystem, givenSystemOptions } from './flags/system-flags.js';
+import { loadPlugins } from './load-plugins.js';
+import { performCampaign } from './perform-campaign.js';
+import type { Session } from './session.js';
+
+/** `assay replay DIR`: plays a folder of bugs, or one bug in it. With `--pack`, each that occurs gets an archive. */
+export async function replayFolder(
+  path: string,
+  store: ResultsStore,
+  session: Session,
+  command: Command,
+): Promise<void> {
+  const { news, catalogue } = await play(path, await readBugs(path), session, command);
+  const { pack } = command.opts<{ pack?: string }>();
+  if (pack === undefined) return;
+  const { performPack } = await import('./perform-pack.js');
+  const shown = news.flatMap(({ name, runId }) => (runId ? { name, runId } : []));
+  if (shown.length === 0) session.noteUnused('--pack', 'no bug has occurred');
+  for (const { name, runId } of shown) {
+    const played = await store.open(runId).readRecord();
+    const file = shown.length === 1 && /\.(tar\.gz|tgz)$/.test(pack) ? pack : join(pack, `${name}.tar.gz`);
+    if (played.virtualTime) await performPack(played, file, catalogue, session);
+    else session.note(`${name} gets no archive, because it does not run in the simulator.`);
+  }
+}
+
+/**
+ * `assay replay --bisect`: asks whether this build has a bug, whatever its state or its reason, and whatever else fails.
+ *
+ * @param name a bug, a folder of them, a schedule file or a run
+ */
+export async function replayForBisect(
+  name: string,
+  store: ResultsStore,
+  session: Session,
+  command: Command,
+): Promise<void> {
+  const folder = isBugFolder(name) ? await readBugs(name) : await asBugFolder(name, store);
+  if (folder.bugs.length === 0)
+    throw new AssayError('bad-argument', `${name} has no bug`, 'Name a bug, a schedule or a run.');
+  const bugs = folder.bugs.map((bug) => ({ ...bug, fixed: undefined, reason: undefined }));
+  const played = await play(name, { ...folder, bugs, bisects: true }, session, command).catch((error: unknown) => {
+    // This commit may lack the adapter or the program. Git then tries another.
+    if (!(error instanceof AssayError) || error instanceof NeedsContainer) throw error;
+    session.fail(error);
+  });
+  const states = played?.news.map(({ state }) => state) ?? ['undecided'];
+  if (states.includes('open')) session.exitCode = EXIT.invalid;
+  else if (session.signal.aborted) session.exitCode = EXIT.harnessFailure;
+  else session.exitCode = states.includes('undecided') ? BISECT_SKIP : EXIT.valid;
+}
+
+async function play(
+  name: string,
+  folder: BugsToPlay,
+  session: Session,
+  command: Command,
+): Promise<{ readonly news: readonly BugNews[]; readonly catalogue: Catalogue }> {
+  const runs = [...folder.schedules.values()];
+  const system = (runs[0] ?? folder.history)?.system ?? '';
+  const plugins = runs.flatMap(({ usersPlugins = [] }) => usersPlugins);
+  const catalogue = await loadPlugins(session, async (all) =>
+    runs.length > 0 ? catalogueFor(name, plugins, all) : all,
+  );
+  const given = givenSystemOptions(command, find('system', system, catalogue.systems));
+  const bugs = { ...folder, systemOptions: { ...lastOptionsOf(folder), ...given } };
+  const [first] = folder.bugs.flatMap(({ schedules }) => schedules);
+  // A wrong option or a missing program is then one error, and not one in each try.
+  if (first) await planRun(runWith(bugs.systemOptions, first, folder), catalogue);
+  const words = [replayFileCommand(name), folder.bisects ? '--bisect' : [], flagsOfStoredSystem(command, given)];
+  const { record } = await performCampaign(
+    { session, command, catalogue, earlier: undefined, documentOf: (each) => each },
+    (environment) => replayBugs({ system, command: words.flat().join(' ') }, { ...environment, jobs: 1, bugs }),
+  );
+  return { news: record.bugs?.news ?? [], catalogue };
+}
+
+/** The system's options of the last night. A bug that was copied out of its folder has those that it was found with. */
+function lastOptionsOf({ history, bugs, schedules }: BugFolder): Record<string, unknown> {
+  const { file = '', given = [] } = bugs.at(-1)?.schedules.at(-1) ?? {};
+  return (
+    history?.systemOptions ?? Object.fromEntries(given.map((name) => [name, schedules.get(file)?.systemOptions[name]]))
+  );
+}
+
+/** A folder in memory whose one bug is the failure of a schedule file or a run. */
+async function asBugFolder(name: string, store: ResultsStore): Promise<BugFolder> {
+  if (isScheduleFile(name) && isBugFolder(dirname(name))) {
+    const folder = await readBugs(dirname(name));
+    const bugs = folder.bugs.map((bug) => ({
+      ...bug,
+      schedules: bug.schedules.filter(({ file }) => file === basename(name)),
+    }));
+    if (bugs.length === 1 && bugs[0]?.schedules.length) return { ...folder, bugs };
+  }
+  const { failure, options } = await (isScheduleFile(name) ? failureInFile(name) : failureInRun(store.open(name)));
+  if (!failure) throw new AssayError('bad-argument', `${name} has no violation to bisect`, 'Name a run that failed.');
+  const run = options.schedule
+    ? { ...options, schedule: options.schedule }
+    : await untilViolation(store.open(name), failure);
+  const shows = symptomOf(failure, run.schedule.faults);
+  const schedule = {
+    file: SCHEDULE_FILE,
+    headline: nameOf(failure),
+    story: [],
+    shows,
+    alsoShows: [],
+    given: [],
+    build: '',
+  };
+  const now = { at: statSync(isScheduleFile(name) ? name : store.open(name).path).mtime.toISOString() };
+  const bug: Bug = { name: nameOf(failure), state: 'open', firstSeen: now, lastSeen: now, schedules: [schedule] };
+  return { path: name, bugs: [bug], schedules: new Map([[SCHEDULE_FILE, run]]), history: undefined };
+}

@@ -1,0 +1,95 @@
+import { grouped } from '../../../core/kernel/count.js';
+import type { BugNews, BugState, BugsState, Night } from '../../store/bugs.js';
+import { CAMPAIGN_FILES } from '../../store/campaign-record.js';
+import { REPORT_FILE } from '../../store/results.js';
+import type { Mark } from '../../verdict/marks.js';
+import {
+  BISECT_ADVICE,
+  describeBug,
+  describeMoment,
+  describeState,
+  describeUnexplained,
+  describeWork,
+  shortCommit,
+  shownBugs,
+  testedLittle,
+} from '../../words/describe-bugs.js';
+import { commandWords } from '../page/command-words.js';
+import { html, Markup } from '../page/markup.js';
+import { verdictBadge } from '../page/verdict-badge.js';
+import { readableTime } from '../page/verdict-banner.js';
+
+const SHOWN_NIGHTS = 30;
+
+/** A state has a letter too, so that the strip can be read without its colours. */
+const CELLS: Readonly<Record<BugState, { readonly letter: string; readonly tone: Mark }>> = {
+  new: { letter: 'N', tone: 'invalid' },
+  returned: { letter: 'R', tone: 'invalid' },
+  open: { letter: 'o', tone: 'invalid' },
+  undecided: { letter: '?', tone: 'unknown' },
+  fixed: { letter: '✓', tone: 'valid' },
+};
+
+const STYLE = new Markup(`<style>
+.strip { display: flex; flex-wrap: wrap; gap: 2px; margin: 6px 0 10px; padding: 0; list-style: none; }
+.strip li { width: 22px; height: 22px; border-radius: 3px; font: 600 12px/22px var(--sans); text-align: center; background: var(--faint); }
+.strip li[class] { color: var(--tone); background: var(--tint); box-shadow: inset 0 0 0 1px var(--tone); }
+.strip li.new, .strip li.returned { color: var(--paper); background: var(--tone); }
+.bug h3 { display: flex; flex-wrap: wrap; align-items: center; gap: 0 10px; }
+.bug p { max-width: 95ch; overflow-wrap: anywhere; }
+.bug summary { cursor: pointer; margin-bottom: 8px; color: var(--muted); }
+.work { display: block; height: 4px; margin-left: auto; background: var(--accent); }
+</style>`);
+
+/** The address of a file of another result. Undefined if that result is not there. */
+export type LinkTo = (id: string, file: string) => string | undefined;
+
+/** Each bug with its nights as a strip, and then what each night has tested. */
+export function bugsSection(bugs: BugsState, heading: string, linkTo: LinkTo, opensStories = true): Markup {
+  const nights = bugs.nights.slice(-SHOWN_NIGHTS);
+  const unexplained = describeUnexplained(bugs);
+  const legend = Object.entries(CELLS)
+    .map(([state, { letter }]) => `${letter}\u00a0${state}`)
+    .join(', ');
+  return html`<section class="bugs">${STYLE}<h2>${heading}</h2>
+<p class="lede">The folder is <span class="mono">${bugs.folder}</span>.${bugs.news.length > 0 ? ` A strip has one square for each night, the oldest first: ${legend}.` : ''}</p>
+${shownBugs(bugs).map((news) => bugPart(news, { ...bugs, nights }, linkTo, opensStories))}
+${unexplained && html`<p>${unexplained}</p>`}
+${nightsTable(nights, linkTo)}</section>`;
+}
+
+function bugPart(news: BugNews, bugs: BugsState, linkTo: LinkTo, opensStory: boolean): Markup {
+  const { name, state, reason, verdict, runId, replay, bisect } = news;
+  const { headline, story = [] } = news.schedules[0] ?? {};
+  const report = runId && linkTo(runId, REPORT_FILE);
+  const command = (text: string | undefined) => text && html`<p><code class="pick">${commandWords(text)}</code></p>`;
+  return html`<div class="bug"><h3>${verdictBadge(reason ? 'warning' : CELLS[state].tone, describeState(news))}${name}</h3>
+<ol class="strip" aria-label="The nights of ${name}">${bugs.nights.map((night) => cell(night, news))}</ol>
+<p>${headline}${report && html` <a href="${report}">Open the report</a>`}</p>
+<p class="muted">${describeBug(news, bugs).join(' ')}</p>
+<details${opensStory && verdict === 'invalid' ? html` open` : ''}><summary>How it happens</summary><ol class="story">${story.map((step) => html`<li>${step}</li>`)}</ol>
+${command(replay)}${bisect && html`<p class="muted">Git can find the commit that brought it. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${command(bisect)}</details></div>`;
+}
+
+function cell(night: Night, { name, splitFrom = name }: BugNews): Markup {
+  const state = night.states[name] ?? night.states[splitFrom];
+  const title = `${state ?? 'not seen'} ${describeMoment(night)}: ${describeWork(night)}`;
+  if (!state) return html`<li title="${title}"></li>`;
+  return html`<li class="${CELLS[state].tone} ${state}" title="${title}">${CELLS[state].letter}</li>`;
+}
+
+function nightsTable(nights: readonly Night[], linkTo: LinkTo): Markup | undefined {
+  if (nights.length === 0) return undefined;
+  const figure = (night: Night, name: 'runs' | 'episodes' | 'operations') => {
+    const percent = Math.round((100 * night[name]) / Math.max(1, ...nights.map((each) => each[name])));
+    return html`<td class="number" data-label="${name}">${grouped(night[name])}<span class="work" style="width: ${percent}%"></span></td>`;
+  };
+  const rows = nights.toReversed().map((night) => {
+    const page = linkTo(night.campaign, CAMPAIGN_FILES.html);
+    const time = readableTime(night.at);
+    return html`<tr><td>${verdictBadge(night.verdict)} ${testedLittle(night, nights) ? verdictBadge('warning', 'Tested little') : ''}</td>
+<th scope="row">${page ? html`<a href="${page}">${time}</a>` : time} <span class="mono muted">${night.commit && shortCommit(night.commit)}</span></th>
+${figure(night, 'runs')}${figure(night, 'episodes')}${figure(night, 'operations')}</tr>`;
+  });
+  return html`<h3>Nights</h3><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Night and commit</th><th scope="col" class="number">Runs</th><th scope="col" class="number">Episodes</th><th scope="col" class="number">Operations</th></tr></thead><tbody>${rows}</tbody></table>`;
+}

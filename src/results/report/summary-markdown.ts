@@ -1,0 +1,88 @@
+import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+import type { BugNews, BugsState } from '../store/bugs.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import { causesOf } from '../verdict/causes.js';
+import { nameOf } from '../verdict/failure.js';
+import { decisiveVerdict, describeKnownRuns } from '../verdict/known.js';
+import { byCause } from '../verdict/sightings.js';
+import { describeTally, tallyOf } from '../verdict/tally.js';
+import {
+  BISECT_ADVICE,
+  describeBug,
+  describeBugChanges,
+  describeState,
+  describeUnexplained,
+  describeWork,
+  shownBugs,
+  staysFixed,
+  testedLittle,
+} from '../words/describe-bugs.js';
+import { verdictWordOf } from './campaign/banner.js';
+import { kindOf } from './campaign/kind.js';
+import { workOf } from './campaign/sum-counts.js';
+
+type Block = string | false | undefined;
+
+/** `summary.md`: a campaign in a few paragraphs, for the page of a job in CI. */
+export function renderSummary(campaign: CampaignRecord): string {
+  const { bugs, system, seed, wallMs, evidence, command } = campaign;
+  const verdict = verdictWordOf(campaign);
+  const tonight = bugs?.nights.find(({ at }) => at === bugs.at);
+  const sentences = [
+    `${kindOf(campaign).title} of ${system}, seed ${seed}: ${describeWork(workOf(campaign))} in ${formatDuration(usFromMs(wallMs))}.`,
+    bugs && tonight && testedLittle(tonight, bugs.nights) && 'That is much less than in other nights.',
+    describeTally(tallyOf(campaign)),
+    describeKnownRuns(campaign),
+    decisiveVerdict(campaign) === 'unknown' && evidence?.summary,
+    bugs && describeUnexplained(bugs),
+  ];
+  const blocks: Block[] = [
+    bugs ? `## Bugs: ${describeBugChanges(bugs)}` : `## ${plain(system)}`,
+    `**${verdict}.** ${plain(sentences.filter(Boolean).join(' '))}`,
+    ...(bugs
+      ? shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) ? [] : bugBlocks(news, bugs)))
+      : failureBlocks(campaign)),
+    'To repeat the campaign:',
+    code(command),
+  ];
+  return `${blocks.filter(Boolean).join('\n\n')}\n`;
+}
+
+function bugBlocks(news: BugNews, bugs: BugsState): Block[] {
+  const { name, schedules, verdict, replay, bisect } = news;
+  const { headline = '', story = [] } = schedules[0] ?? {};
+  return [
+    `### ${plain(name)}: ${describeState(news)}`,
+    verdict === 'invalid' && story.length > 0
+      ? story.map((step, at) => `${at + 1}. ${plain(step)}`).join('\n')
+      : plain(headline),
+    plain(describeBug(news, bugs).join(' ')),
+    replay && code(replay),
+    bisect && `To find the commit that brought it:\n\n${code(bisect)}`,
+    bisect?.includes('make ||') && BISECT_ADVICE,
+  ];
+}
+
+function failureBlocks(campaign: CampaignRecord): Block[] {
+  const found = byCause(campaign).map(({ failure }) => ({
+    ...failure,
+    replay: (failure.story ?? failure.smallest)?.replay,
+    name: nameOf(failure),
+  }));
+  const invalid = campaign.runs.filter(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
+  const listed = causesOf(invalid).map(({ name, shortest }) => ({ ...shortest, name }));
+  return [...found, ...listed].flatMap(({ name, headline, replay }) => [
+    `### ${plain(name)}`,
+    plain(headline),
+    replay && code(replay),
+  ]);
+}
+
+/** A story may quote what a server has logged, which must not become a link or a tag. */
+function plain(text: string): string {
+  return text.replace(/[\s\p{Cc}]+/gu, ' ').replace(/[\\`*_[\]<>&|~#@$]/g, '\\$&');
+}
+
+function code(command: string): string {
+  return command.replace(/^/gm, '    ');
+}

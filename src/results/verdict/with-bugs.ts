@@ -1,0 +1,56 @@
+import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
+import { BUG_REPLAY, type BugNews, type BugsState } from '../store/bugs.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import { nameOf } from './failure.js';
+import type { Standard } from './judge.js';
+import { verdictWithout } from './known.js';
+import type { Tally } from './tally.js';
+
+/**
+ * Completes the verdicts of a campaign with a folder of bugs. Each violation of a run is there an occurrence of a bug,
+ * or unexplained, or listed by `--known`. So the bugs speak for the invalid runs.
+ */
+export function withBugs(record: CampaignRecord, tally: Tally, standard: Standard): CampaignRecord {
+  const { bugs, profile } = record;
+  if (!bugs) return record;
+  const isReplay = profile === BUG_REPLAY;
+  const ofRuns = (): Verdict => {
+    if (isReplay) return standard.finished ? 'valid' : 'unknown';
+    return verdictWithout({ runs: Number.POSITIVE_INFINITY }, tally, standard);
+  };
+  const verdict = worstVerdict([
+    hasUnacceptedBug(bugs) ? 'invalid' : ofRuns(),
+    ...bugs.news.map((news) => verdictOfBug(news, record)),
+  ]);
+  const hasFailed = record.verdict === 'invalid' || bugs.replays.some(({ conclusion }) => conclusion === 'occurs');
+  return { ...record, verdict: hasFailed ? 'invalid' : verdict, bugs: { ...bugs, verdict } };
+}
+
+/** A fixed bug whose schedules no longer play fails no night. But a replay has tested nothing else. */
+export function verdictOfBug(
+  { verdict, state, reason }: BugNews,
+  { profile }: Pick<CampaignRecord, 'profile'>,
+): Verdict {
+  return profile === BUG_REPLAY && state === 'undecided' && !reason ? 'unknown' : verdict;
+}
+
+/** Whether something has occurred that fails the campaign. */
+export function hasUnacceptedBug({ wasInvalid = false, unexplained, news }: BugsState): boolean {
+  return wasInvalid || unexplained.length > 0 || news.some(({ verdict }) => verdict === 'invalid');
+}
+
+/** The stored runs of those bugs and violations, the most urgent first. */
+export function runsOfUnaccepted({ news, unexplained, occurrences }: BugsState): {
+  ofBugs: string[];
+  others: string[];
+} {
+  const others = unexplained.flatMap(
+    (name) =>
+      occurrences.find(({ failure, runId, isKnown }) => runId && !isKnown && name.startsWith(`${nameOf(failure)} (`))
+        ?.runId ?? [],
+  );
+  return {
+    ofBugs: news.flatMap(({ verdict, runId }) => (verdict === 'invalid' && runId) || []),
+    others: [...new Set(others)],
+  };
+}

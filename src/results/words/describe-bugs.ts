@@ -1,0 +1,101 @@
+import { count, enumerated } from '../../core/kernel/count.js';
+import { groupBy } from '../../core/kernel/maps.js';
+import { BUG_STATES, type BugMoment, type BugNews, type BugsState, type Night, symptomsOf } from '../store/bugs.js';
+import { nameOf } from '../verdict/failure.js';
+
+const NEEDS: Readonly<Record<string, string>> = {
+  isolation: 'a cut or a pause',
+  restart: 'a restart',
+  power: 'a power failure',
+  stall: 'a held thread',
+  delay: 'late messages',
+  'disk-error': 'a failing disk',
+  'disk-slow': 'a slow disk',
+  clock: 'a wrong clock',
+};
+
+export const BISECT_ADVICE = 'Each commit must be built before its replay: put your own command in place of `make`.';
+
+/** The bugs as they are shown: entries that come and go together count once. */
+export function shownBugs({ news }: BugsState): BugNews[] {
+  return news.filter(({ partOf }) => partOf === undefined);
+}
+
+/** Whether the bug was fixed on an earlier night, and still is. */
+export function staysFixed({ state, fixed }: BugNews, { at }: BugsState): boolean {
+  return state === 'fixed' && fixed?.at !== at;
+}
+
+export function wasPlayed({ schedules }: BugNews, { replays }: BugsState): boolean {
+  return replays.some(({ file, tries }) => tries > 0 && schedules.some((schedule) => schedule.file === file));
+}
+
+/** "1 new, 1 returned, 2 open (1 accepted), 1 fixed, 3 still fixed" */
+export function describeBugChanges(bugs: BugsState): string {
+  const shown = shownBugs(bugs);
+  const parts = BUG_STATES.flatMap((state) => {
+    const own = shown.filter((news) => news.state === state && !staysFixed(news, bugs));
+    const accepted = own.filter(({ reason }) => reason).length;
+    return own.length === 0 ? [] : `${own.length} ${state}${accepted > 0 ? ` (${accepted} accepted)` : ''}`;
+  });
+  const old = shown.filter((news) => staysFixed(news, bugs));
+  const unplayed = old.filter((news) => !wasPlayed(news, bugs)).length;
+  if (old.length > 0) parts.push(`${old.length} still fixed${unplayed > 0 ? ` (${unplayed} not replayed)` : ''}`);
+  // Beside a bug that fails the campaign, these are mostly its consequences.
+  if (bugs.unexplained.length > 0 && shown.every(({ verdict }) => verdict !== 'invalid'))
+    parts.push(`${count(bugs.unexplained.length, 'violation')} without an entry`);
+  return parts.join(', ') || 'none';
+}
+
+/** "open, accepted" */
+export function describeState({ state, reason }: BugNews): string {
+  return reason ? `${state}, accepted` : state;
+}
+
+/** Sentences about how a bug shows, since when, and what its state rests on. */
+export function describeBug(news: BugNews, { news: all }: BugsState): string[] {
+  const { name, firstSeen, lastSeen, fixed, reason, splitFrom, notes } = news;
+  const byNeeds = groupBy(symptomsOf(news), ({ needs }) => enumerated(needs.map((need) => NEEDS[need] ?? need)));
+  const symptoms = [...byNeeds].map(
+    ([needs, alike]) => `${enumerated([...new Set(alike.map(nameOf))])} ${needs ? `with ${needs}` : 'without a fault'}`,
+  );
+  const parts = all.filter(({ partOf }) => partOf === name).map((part) => part.name);
+  const seen = [`First seen ${describeMoment(firstSeen)}`];
+  if (describeMoment(lastSeen) !== describeMoment(firstSeen)) seen.push(`last seen ${describeMoment(lastSeen)}`);
+  if (fixed) seen.push(`fixed ${describeMoment(fixed)}`);
+  return [
+    reason && `Accepted: ${reason.replace(/(?<![.!?])$/, '.')}`,
+    `It shows as ${symptoms.join('; ')}.${symptomsOf(news).length > 1 ? ' That these have one cause is inferred.' : ''}`,
+    parts.length > 0 && `It is shown as one with ${enumerated(parts)}. That is inferred: they came and went together.`,
+    splitFrom && `It was split from ${splitFrom}. That is inferred: a change fixed only these schedules.`,
+    `${seen.join(', ')}.`,
+    ...notes,
+  ].filter((sentence) => typeof sentence === 'string');
+}
+
+export function describeUnexplained({ unexplained, wasInvalid }: BugsState): string | undefined {
+  if (unexplained.length > 0) return `These violations were not shrunk, and have no entry: ${enumerated(unexplained)}.`;
+  return wasInvalid ? 'The campaign had found a bug before it was resumed.' : undefined;
+}
+
+/** "on 2026-11-23 at 3fa2c1d09b" */
+export function describeMoment({ at, commit }: BugMoment): string {
+  return `on ${at.slice(0, 10)}${commit ? ` at ${shortCommit(commit)}` : ''}`;
+}
+
+export function shortCommit(commit: string): string {
+  return commit.slice(0, 10);
+}
+
+/** "80 episodes, 40,213 operations" */
+export function describeWork({ episodes, operations }: Pick<Night, 'episodes' | 'operations'>): string {
+  return [episodes > 0 ? count(episodes, 'episode') : [], count(operations, 'operation')].flat().join(', ');
+}
+
+/** Whether the night had less than a third of the operations or episodes of the median night. */
+export function testedLittle(night: Night, nights: readonly Night[]): boolean {
+  return (['operations', 'episodes'] as const).some((figure) => {
+    const sorted = nights.map((each) => each[figure]).sort((left, right) => left - right);
+    return 3 * night[figure] < (sorted[sorted.length >> 1] ?? 0);
+  });
+}

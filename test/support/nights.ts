@@ -1,0 +1,44 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execaSync } from 'execa';
+import type { BugNews } from '../../src/results/store/bugs.js';
+import { readCampaign } from '../../src/results/store/open-campaign.js';
+import { NATIVE_GUESTS } from './linux-guests.js';
+import { MAIN, PACKAGE_ROOT } from './program.js';
+
+type Flaw = 'UNSYNCED' | 'CARELESS';
+
+/** A user's repository with the store of test/guests/native/nights. */
+export class StoreProject {
+  constructor(readonly folder: string) {
+    cpSync(join(PACKAGE_ROOT, NATIVE_GUESTS, 'nights'), folder, { recursive: true });
+    this.write('package.json', '{ "type": "module" }\n');
+    this.write('.gitignore', '/store\n/results\n/bugs\n');
+    this.shell('git init -q && git config user.name Tester && git config user.email tester@example.com');
+  }
+
+  /** Commits and builds a version with these bugs, and returns its hash. */
+  commit(...flaws: Flaw[]): string {
+    this.write('build', `cc ${flaws.map((flaw) => `-D${flaw} `).join('')}store.c -o store\n`);
+    const commit = 'git -c commit.gpgsign=false commit -q --allow-empty -m Change';
+    return this.shell(`sh build && git add -A && ${commit} && git rev-parse HEAD`).stdout;
+  }
+
+  /** Runs commands as Assay or a template prints them. */
+  shell(commands: string, env: Readonly<Record<string, string>> = {}) {
+    const script = commands.replaceAll('npx --no assay', `${process.execPath} ${MAIN}`);
+    return execaSync('sh', ['-c', script], { cwd: this.folder, reject: false, env });
+  }
+
+  news(results = 'results'): BugNews[] {
+    return readCampaign(join(this.folder, results, 'latest/campaign.json')).bugs?.news ?? [];
+  }
+
+  read(file: string): string {
+    return readFileSync(join(this.folder, file), 'utf8');
+  }
+
+  write(file: string, text: string): void {
+    writeFileSync(join(this.folder, file), text);
+  }
+}

@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest';
+import { ScheduleReplay } from '../../../../src/campaign/bugs/replay-schedule.js';
+import { notPerformed, type RunSummary } from '../../../../src/campaign/run-summary.js';
+import type { BugSchedule } from '../../../../src/results/store/bugs.js';
+import type { Try } from '../../../../src/results/store/strategy-states.js';
+import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { LOST, RUN, schedule } from './sample-bugs.js';
+
+const catalogue = await loadCatalogue(process.cwd());
+const FIFTH = schedule(1, [], { rate: { failed: 4, reached: 20, diverted: 0 } });
+
+/** Replays an open bug on a build whose tries end as told, in the time for `most` of them. */
+async function replay(own: BugSchedule, outcomeOf: (made: number) => Try['outcome'], most = Infinity, faults = {}) {
+  let made = 0;
+  const playing = new ScheduleReplay(own, RUN, 'fix', {
+    ...{ catalogue, signal: new AbortController().signal, label: '', leftMs: () => most - made },
+    async perform(request): Promise<RunSummary> {
+      const run = notPerformed(request, '', false);
+      return { ...run, counts: { ...run.counts, faults }, stoppedBy: undefined, tried: { outcome: outcomeOf(++made) } };
+    },
+  });
+  await playing.asStored();
+  await playing.withOtherTimings();
+  return playing.result;
+}
+
+it('a rare failure needs more clean tries than a sure one', async () => {
+  expect(await replay(schedule(1, []), () => 'passed')).toMatchObject({ conclusion: 'gone', tries: 1 + 8 });
+  expect(await replay(FIFTH, () => 'passed')).toMatchObject({ conclusion: 'gone', tries: 1 + 40 });
+});
+
+it('clean tries add up over nights, and a failure turns them into a lower rate', async () => {
+  const { conclusion, clean } = await replay(FIFTH, () => 'passed', 31);
+  expect(conclusion).toBe('undecided');
+  expect(await replay({ ...FIFTH, clean }, () => 'passed')).toMatchObject({ conclusion: 'gone', tries: 11 });
+  expect(await replay({ ...FIFTH, clean }, (made) => (made < 6 ? 'passed' : 'failed'))).toMatchObject({
+    conclusion: 'occurs',
+    clean: undefined,
+    rate: { failed: 5, reached: 55 },
+  });
+});
+
+it('a schedule is undecided if it misses its moment, has no rate, or if its fault hits nothing', async () => {
+  const ofDisk = schedule(1, [], { shows: { ...LOST, needs: ['disk-error'], trigger: 'disk-error' } });
+  const results = [
+    await replay(FIFTH, () => 'missed'),
+    await replay({ ...FIFTH, rate: undefined }, () => 'passed'),
+    await replay(ofDisk, () => 'passed', Infinity, { 'disk-error': { injected: 1, confirmed: 0 } }),
+  ];
+  expect(results.map(({ conclusion }) => conclusion)).toEqual(['undecided', 'undecided', 'undecided']);
+});
