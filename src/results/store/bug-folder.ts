@@ -3,11 +3,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { lookUp } from '../../core/kernel/maps.js';
 import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
-import { writing } from '../../core/reading/output-file.js';
 import { readText } from '../../core/reading/read-text.js';
 import { type Bug, bugFileSchema, type Nights, nightsFileSchema } from './bugs.js';
 import { parseEditedJson, refuseConflict } from './edited-json.js';
-import { writeFileAside } from './results.js';
+import { guardSpace, writeFileAside } from './results.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from './schedule-file.js';
 
 /** Assay never writes a reason, so it may be kept in git while a CI cache has the other files. */
@@ -54,7 +53,7 @@ export function readBugs(path: string): Promise<BugFolder> {
 
 /** Creates the folder. @throws AssayError if it cannot be written */
 export function requireWritable(path: string): void {
-  writing('--bugs', path, () => {
+  guarded(path, () => {
     makeFolder(path);
     accessSync(path, constants.W_OK);
   });
@@ -67,7 +66,7 @@ export function requireWritable(path: string): void {
  * @throws AssayError if the folder cannot be written
  */
 export function writeBugFolder({ path, bugs, schedules, history }: BugFolder): void {
-  writing('--bugs', path, () => {
+  guarded(path, () => {
     makeFolder(path);
     // New entries come first: one may have been split from an older one.
     const isOld = ({ name }: Bug) => Number(isBug(join(path, name)));
@@ -104,6 +103,10 @@ function readBug(folder: string): Bug {
   const reason = isFile(reasonFile) ? readText(reasonFile) : '';
   refuseConflict(reasonFile, reason);
   return { ...bug, name: basename(folder), reason: reason.trim().replace(/\s+/g, ' ') || undefined };
+}
+
+function guarded(path: string, write: () => void): void {
+  guardSpace(path, write, '--bugs');
 }
 
 function isBug(path: string): boolean {

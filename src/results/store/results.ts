@@ -279,23 +279,24 @@ export function writeFileAside(file: string, text: string, options: { readonly f
   }
 }
 
-function guardSpace<T>(path: string, write: () => T): T {
+/** Runs `write`, and throws what {@link asWriteError} makes of its error. */
+export function guardSpace<T>(path: string, write: () => T, option?: string): T {
   try {
     return write();
   } catch (error) {
-    throw asWriteError(path, error);
+    throw asWriteError(path, error, option);
   }
 }
 
 /** Gives the errors of a full or read-only disk a clear message. */
-export function asWriteError(path: string, error: unknown): unknown {
+export function asWriteError(path: string, error: unknown, option = '--results'): unknown {
   if (isCode(error, 'ENOSPC') || isCode(error, 'EDQUOT')) {
-    const wayOut = 'Free some space, or name another folder with --results.';
+    const wayOut = `Free some space, or name another folder with ${option}.`;
     return new AssayError('no-space', `the disk is full: cannot write ${path}`, wayOut, { cause: error });
   }
   const isNoFolder = error instanceof Error && 'syscall' in error && error.syscall === 'mkdir';
   if (isNoFolder || ['EACCES', 'EROFS', 'ENOTDIR', 'EEXIST'].some((code) => isCode(error, code))) {
-    const wayOut = 'Name a folder that you can write to with --results.';
+    const wayOut = `Name a folder that you can write to with ${option}.`;
     return new AssayError('bad-argument', `cannot write ${path}: ${messageOf(error)}`, wayOut, { cause: error });
   }
   return error;

@@ -34,7 +34,7 @@ inTurn(it).each(['kill', 'full disk'])(
       const { failed, stderr } = await execa(process.execPath, words, { env: { HOW, STEP: `${step}` }, reject: false });
       const { schedules, bugs } = await readBugFolder(path);
       expect([...schedules.keys()]).toEqual(expect.arrayContaining(SCHEDULES.map(({ file }) => file)));
-      if (failed && HOW !== 'kill') expect(stderr).toContain(`--bugs cannot write ${path}`);
+      if (failed && HOW !== 'kill') expect(stderr).toContain(`the disk is full: cannot write ${path}`);
       if (step === 16) expect([failed, bugs.length]).toEqual([false, 2]);
       stopped += Number(failed);
     }
