@@ -14,7 +14,7 @@ import {
   symptomsOf,
 } from '../../results/store/bugs.js';
 import { nameOf } from '../../results/verdict/failure.js';
-import { conclusionOf, type Entry, nameFor, occurs, sortIntoEntries } from './entries.js';
+import { conclusionOf, type Entry, isCleared, nameFor, occurs, sortIntoEntries } from './entries.js';
 import { looksLike } from './occurrences.js';
 import { canProve } from './rates.js';
 import { isLike, isSimilar } from './symptoms.js';
@@ -89,9 +89,7 @@ function isGone(entry: Entry): boolean {
 
 /** Whether its schedules no longer fail, although the campaign found a failure like theirs. That may be another bug. */
 function isReplaced(entry: Entry): boolean {
-  return (
-    entry.found.length > 0 && entry.replays.length > 0 && entry.replays.every(({ conclusion }) => conclusion === 'gone')
-  );
+  return entry.found.length > 0 && isCleared(entry);
 }
 
 function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly Night[]): void {
@@ -157,7 +155,7 @@ function notesOf(entry: Entry): string[] {
   ].filter((note) => typeof note === 'string');
 }
 
-/** Whether two entries came in the same night and were fixed since, and neither has occurred while the other was fixed. */
+/** Whether two entries came in the same night or break the same rule, were fixed since, and neither has occurred while the other was fixed. */
 function goTogether(one: BugNews, other: BugNews, nights: readonly Night[]): boolean {
   if (one.state !== other.state || one.verdict !== other.verdict) return false;
   const all = [...nights.map(({ states }) => [states[one.name], states[other.name]]), [one.state, other.state]];
@@ -165,5 +163,7 @@ function goTogether(one: BugNews, other: BugNews, nights: readonly Night[]): boo
     .filter((pair) => pair.every((state) => state && state !== 'undecided'))
     .map((pair) => pair.filter((state) => state === 'fixed').length);
   const cameTogether = all.some(([first, second]) => first === second && (first === 'new' || first === 'returned'));
-  return cameTogether && fixedIn.includes(2) && !fixedIn.includes(1);
+  // A hunt may find the second sign of a bug nights after the first.
+  const sharesRule = symptomsOf(one).some((own) => symptomsOf(other).some((each) => nameOf(each) === nameOf(own)));
+  return (cameTogether || sharesRule) && fixedIn.includes(2) && !fixedIn.includes(1);
 }

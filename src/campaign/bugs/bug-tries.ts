@@ -99,7 +99,10 @@ function outcomeOf({ tried, headline, counts }: RunSummary, wanted: Wanted, othe
 }
 
 /** A power failure may be needed only for its restart. */
-function lessThan({ lost: _, ...scheduled }: ScheduledFault): ScheduledFault[] {
+function lessThan(whole: ScheduledFault): ScheduledFault[] {
+  const { lost: _, ...scheduled } = whole;
   const { fault } = scheduled;
-  return fault.kind === 'power' ? [{ ...scheduled, nemesis: 'kill', fault: { kind: 'kill', nodes: fault.nodes } }] : [];
+  return fault.kind === 'power' && needOf(whole) === 'power'
+    ? [{ ...scheduled, nemesis: 'kill', fault: { kind: 'kill', nodes: fault.nodes } }]
+    : [];
 }

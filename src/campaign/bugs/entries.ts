@@ -63,6 +63,11 @@ export function occurs({ replays, found }: Entry): boolean {
   return found.length > 0 || replays.some(({ conclusion }) => conclusion === 'occurs');
 }
 
+/** Whether each of its schedules has had all the clean tries that a fix needs. */
+export function isCleared({ replays }: Entry): boolean {
+  return replays.length > 0 && replays.every(({ conclusion }) => conclusion === 'gone');
+}
+
 /** What tonight's tries showed of a schedule. One that was found tonight `occurs`. */
 export function conclusionOf({ file }: BugSchedule, { replays, found }: Entry): BugReplay['conclusion'] | undefined {
   if (found.some(({ examined }) => examined?.schedule.file === file)) return 'occurs';
@@ -118,13 +123,17 @@ function ownerOf(
   // A reason covers only what the user saw when they gave it.
   const unaccepted = entries.filter(({ bug }) => !acceptedFor(bug));
   const failing = unaccepted.filter(occurs);
+  // If its own schedules have stopped failing, a related rule is more likely another bug.
+  const mayBeBack = (entry: Entry) =>
+    !(entry.bug.fixed || isCleared(entry)) || has(entry, ({ rule }) => rule === shows.rule);
+  const open = entries.filter((entry) => !entry.bug.fixed && mayBeBack(entry));
   return (
     entries.filter(occurs).find(isSame) ??
     failing.find(isAlike) ??
-    entries.find((entry) => !entry.bug.fixed && isSame(entry)) ??
-    unaccepted.find((entry) => !entry.bug.fixed && isAlike(entry)) ??
+    open.find(isSame) ??
+    open.find((entry) => unaccepted.includes(entry) && isAlike(entry)) ??
     failing.find(cameWith) ??
-    entries.find(isSame)
+    entries.filter(mayBeBack).find(isSame)
   );
 }
 

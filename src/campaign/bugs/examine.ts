@@ -41,7 +41,7 @@ export async function examine(occurrence: Occurrence, runId: string, settings: E
   const found = await store.open(runId).readRecord();
   const shrunk = leftMs() > 0 && !signal.aborted ? await shrink(found, occurrence, settings) : found;
   const { schedule } = shrunk.options;
-  if (!schedule?.shows || shrunk === found) return await unshrunk(found, occurrence, settings);
+  if (!schedule?.shows || shrunk === found) return await unshrunk(shrunk, occurrence, settings);
   const failure = schedule.shows;
   const tries = new BugTries({ ...shrunk.options, schedule }, failure, settings);
   const isLong = schedule.faults.length > MOST_FAULTS;

@@ -25,7 +25,9 @@ const COMMON = ['transfer-leadership', 'isolation', 'delay', 'disk-slow', 'resta
 /** The rule of a history that no simpler rule describes, such as that of a counter. */
 const UNNAMED = 'not-linearizable';
 
-export function needOf({ fault, at }: Pick<ScheduledFault, 'fault' | 'at'>): string {
+export function needOf({ fault, at, lost, met }: ScheduledFault): string {
+  // A power failure that loses nothing is a crash whose peers get no reset.
+  if (fault.kind === 'power' && (met?.lost ?? lost)?.length === 0) return 'restart';
   return stallsThread(fault) || (fault.kind === 'pause' && at) ? 'stall' : (NEEDS[fault.kind] ?? fault.kind);
 }
 

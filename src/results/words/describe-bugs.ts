@@ -66,7 +66,7 @@ export function describeBug(news: BugNews, { news: all }: BugsState): string[] {
   return [
     reason && `Accepted: ${reason.replace(/(?<![.!?])$/, '.')}`,
     `It shows as ${symptoms.join('; ')}.${symptomsOf(news).length > 1 ? ' That these have one cause is inferred.' : ''}`,
-    parts.length > 0 && `It is shown as one with ${enumerated(parts)}. That is inferred: they came and went together.`,
+    parts.length > 0 && `It is shown as one with ${enumerated(parts)}. That is inferred: one change fixed them.`,
     splitFrom && `It was split from ${splitFrom}. That is inferred: a change fixed only these schedules.`,
     `${seen.join(', ')}.`,
     ...notes,

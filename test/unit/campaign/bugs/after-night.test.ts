@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { afterNight } from '../../../../src/campaign/bugs/after-night.js';
+import { needOf } from '../../../../src/campaign/bugs/symptoms.js';
 import type { Bug, BugReplay, BugSchedule, Night, Occurrence } from '../../../../src/results/store/bugs.js';
 import { failureOf } from '../../../../src/results/verdict/failure.js';
 import { testedLittle } from '../../../../src/results/words/describe-bugs.js';
@@ -130,8 +131,17 @@ describe('an entry', () => {
     expect(after([bug('a', [POWER])], ['occurs'], [shrunk(crash)]).told).toEqual(['new invalid', 'open invalid']);
   });
 
-  it('is shown as one with another only if they came and went together', () => {
-    const bugs = [bug('a', [POWER]), bug('b', [CUT])];
+  it('is fixed although a related rule is broken with its fault', () => {
+    const stale = schedule(3, [], { shows: { ...LOST, rule: 'stale-read', needs: ['power'] } });
+    expect(after([bug('a', [POWER])], ['gone'], [shrunk(stale)]).told).toEqual(['new invalid', 'fixed valid']);
+  });
+
+  it('is shown as one with another of its rule that the same change has fixed', () => {
+    expect(after([bug('a', [POWER]), bug('b', [CUT])], ['gone', 'gone']).news[1]?.partOf).toBe('a');
+  });
+
+  it('is shown as one with one of another rule only if they came and went together', () => {
+    const bugs = [bug('a', [POWER]), bug('b', [schedule(2, [], { shows: { ...CRASH, needs: [] } })])];
     const parts = (...nights: Night['states'][]) =>
       after(
         bugs,
@@ -148,4 +158,10 @@ describe('an entry', () => {
 it('a night with a tenth of the usual operations stands out', () => {
   const nights = [100, 10, 60].map((operations) => nightWith({}, operations));
   expect(nights.map((night) => testedLittle(night, nights))).toEqual([false, true, false]);
+});
+
+it('a power failure that loses nothing counts as a restart', () => {
+  const power = { fromUs: 0, untilUs: 1, nemesis: 'power', fault: { kind: 'power', nodes: ['n1'] } } as const;
+  const losses = [[], [{ node: 'n1', path: 'log', bytes: 1 }], undefined];
+  expect(losses.map((lost) => needOf({ ...power, lost }))).toEqual(['restart', 'power', 'power']);
 });
