@@ -33,6 +33,18 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     expectThoughts(await gdbOn(await runFollowers(), EARLY, thinks('apply', 'entry->index')));
   });
 
+  inTurn(it)('lists the same threads to a gdb that reads no XML', async () => {
+    const folder = await runFollowers();
+    const threads = async (xml: string) => {
+      const words = ['-iex', `set remote threads-packet ${xml}`, ...batchOf(['info threads'])];
+      const { all } = await assay(folder, ['debug', 'latest', ...EARLY, '--', ...words]);
+      return all.replace(/[()]/g, '').match(/Thread \d+ "followers" \w+/g) ?? [];
+    };
+    const listed = await threads('off');
+    expect(listed.length).toBeGreaterThan(1);
+    expect(listed).toEqual(await threads('on'));
+  });
+
   it('ends when gdb does, without playing the rest of the run', async () => {
     const args = ['debug', 'latest', ...EARLY, '--', ...batchOf(['monitor time'])];
     const { all, exitCode } = await assay(await runFollowers(), args);
@@ -153,9 +165,12 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
       const running = assay(folder, ['debug', 'latest', ...EARLY, '--port', '0']);
       const told = await untilOutput(running, /target remote .*\n/);
       const commands = [...told.matchAll(/^ {2}(.*)/gm)].map(([, command]) => command as string);
-      return { running, commands, port: Number(/127\.0\.0\.1:(\d+)/.exec(told)?.[1]) };
+      return { running, told, commands, port: Number(/127\.0\.0\.1:(\d+)/.exec(told)?.[1]) };
     };
     const first = await waiting();
+    expect(JSON.parse(/^\{.*^\}\] \}/ms.exec(first.told)?.[0] ?? '').configurations).toMatchObject([
+      { miDebuggerServerAddress: `127.0.0.1:${first.port}`, stopAtConnect: true, program: join(folder, 'followers') },
+    ]);
     await once(connect(first.port, '127.0.0.1').end('POST / HTTP/1.1\r\n\r\n$k#6b').resume(), 'close');
     const { stdout } = await execa('gdb', batchOf([...first.commands, 'next', 'print entry->index', ...TO_THE_END]), {
       reject: false,

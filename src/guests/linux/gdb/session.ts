@@ -7,6 +7,7 @@ import type { NativeProcess } from '../process.js';
 import { Connection } from './connection.js';
 import { Driver, type Journey, type News } from './driver.js';
 import { goSymbolsFor } from './go-symbols.js';
+import { launchJson } from './launch-json.js';
 import { GdbServer, type Surroundings } from './server.js';
 import { chooseTarget, type Target } from './target.js';
 
@@ -109,6 +110,8 @@ export class GdbSession {
       const [program, ownSymbols] = [onMachine, symbols ?? onMachine].map((path) => JSON.stringify(path));
       const files = symbols ? [`exec-file ${program}`, `symbol-file ${ownSymbols}`] : [`file ${program}`];
       const lines = [...commands, ...files, attach].map((line) => `  ${line}`);
+      const json = launchJson({ node, address: connection.address, program: onMachine, symbols, commands });
+      note(`For VS Code with its C/C++ extension, save this as .vscode/launch.json:\n${json}`);
       note([`${node} waits at ${connection.address}. In gdb, or as your editor's commands:`, ...lines].join('\n'));
     } else {
       const first = commands.flatMap((command) => ['-iex', command]);

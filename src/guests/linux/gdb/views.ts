@@ -60,6 +60,15 @@ export class Views {
         return 'OK';
       case 'T':
         return this.threads().some(({ id }) => id === first) ? 'OK' : 'E01';
+      // A gdb without XML asks for the threads in this way.
+      case 'qfThreadInfo':
+        return `m${this.threads().map(({ id }) => hex(id))}`;
+      case 'qsThreadInfo':
+        return 'l';
+      case 'qThreadExtraInfo': {
+        const found = this.threads().find(({ id }) => id === first);
+        return found ? hexOfText(`"${found.name}" ${activityOf(found)}`) : '';
+      }
       case 'g':
         return allRegisters(inspector, thread);
       case 'm':
@@ -102,10 +111,15 @@ export class Views {
   }
 }
 
+function activityOf({ state, call }: Thread): string {
+  return call ? `${state} in ${call}` : state;
+}
+
 function listOf(threads: readonly Thread[]): string {
-  const items = threads.map(({ id, name, state, call }) => {
+  const items = threads.map((thread) => {
+    const { id, name } = thread;
     const plainName = name.replace(/[^ -~]|[<>&"]/g, '?');
-    return `<thread id="${hex(id)}" name="${plainName}">${state}${call ? ` in ${call}` : ''}</thread>`;
+    return `<thread id="${hex(id)}" name="${plainName}">${activityOf(thread)}</thread>`;
   });
   return `<threads>${items.join('')}</threads>`;
 }

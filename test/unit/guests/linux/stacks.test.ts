@@ -13,6 +13,7 @@ import type { Stop } from '../../../../src/guests/linux/process.js';
 import { compileTo } from '../../../support/compile.js';
 import { buildInspected, inspect, lineOf } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
+import { nightly } from '../../../support/nightly.js';
 import { inTurn, restInTurn } from '../../../support/turns.js';
 
 const SOURCES = 'native/inspected';
@@ -168,6 +169,22 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       const text = await stacksOf({ file: await build('go', '-ldflags=-s -w'), args: ['read'] }, 50, true);
       expect(text).toMatch(new RegExp(`goroutine 1 waits in read on descriptor 0\n(.+\n)+${at('main.act', 'read')}`));
       expect(text).toMatch(/\nruntime\.bgsweep (.|\n)*\nruntime\.sysmon /);
+    });
+
+    // The experiment makes Go compile its library anew.
+    nightly(it)('shows a goroutine whose stack is being moved, and a leaked one', async () => {
+      const env = { GOEXPERIMENT: 'goroutineleakprofile' };
+      // Only Go 1.26 and newer find leaks.
+      const findsLeaks = !(await execa('go', ['list', 'runtime'], { env, reject: false })).failed;
+      const file = await compileTo(join(folder, 'states'), {
+        compiler: 'go',
+        args: [],
+        folder: `${SOURCES}/go/states`,
+        ...(findsLeaks && { env }),
+      });
+      const text = await stacksOf({ file, args: [] }, atLog('out of memory'));
+      expect(text).toMatch(/goroutine 1 .*\n(.+\n)?main\.grow/);
+      expect(text).toMatch(findsLeaks ? /waits for ever\n(.+\n)?main\.leak/ : /main\.leak/);
     });
 
     inTurn(it.skipIf(lacksTool('dlv')))('has a core in which Delve lists the goroutines', async () => {

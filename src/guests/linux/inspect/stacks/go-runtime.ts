@@ -9,13 +9,18 @@ const TYPE = { element: 48, fields: 56, fieldBytes: 24 } as const;
 const ANCHOR = { name: Buffer.from('\x00\x0bstackguard0'), offset: 16 } as const;
 const MOST = { fields: 100, goroutines: 2 ** 24 } as const;
 
-/** The other numbers are those of dead goroutines. One that is in a call has 3, and a preempted one 9. */
+/**
+ * The other numbers are those of dead goroutines. One that is in a call has 3, one whose thread moves its stack 8, and a
+ * preempted one 9. With 10, the collector has found that nothing can wake it.
+ */
 const STATUS: Partial<Record<number, Goroutine['status']>> = {
   1: 'runnable',
   2: 'running',
   3: 'running',
   4: 'waiting',
+  8: 'running',
   9: 'runnable',
+  10: 'leaked',
 };
 const IS_SCANNED = 0x1000;
 
@@ -28,7 +33,7 @@ export interface Position {
 export interface Goroutine {
   readonly id: number;
   /** One that is `running` has a thread, which may wait in a call. */
-  readonly status: 'running' | 'runnable' | 'waiting';
+  readonly status: 'running' | 'runnable' | 'waiting' | 'leaked';
   readonly thread: number | undefined;
   readonly stack: { readonly from: number; readonly to: number };
   /** Where it has left its stack, if it has. */
