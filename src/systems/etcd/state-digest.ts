@@ -14,10 +14,11 @@ const hashSchema = z.object({
 const rangeSchema = z.object({
   header,
   count: z.coerce.number().default(0),
+  more: z.boolean().default(false),
   kvs: z.array(z.record(z.string(), z.unknown())).default([]),
 });
 
-/** From the byte 0 to the byte 0, in base64, means all keys. The member answers from its own store. */
+/** From the byte 0 to the byte 0, in base64, means all keys. The member answers from its own store, page by page. */
 const OWN_KEYS = { key: 'AA==', range_end: 'AA==', serializable: true, limit: 500 } as const;
 
 /**
@@ -43,9 +44,17 @@ export async function readStateDigest(
   const { data: whole } = hashSchema.safeParse(hashed.body);
   if (whole && whole.compact_revision <= 0)
     return { index: revision ?? whole.header.revision, digest: whole.hash, scope: 'HashKV' };
-  const range = await post('/v3/kv/range', OWN_KEYS);
-  const { data } = rangeSchema.safeParse(range.kind === 'answered' ? range.body : undefined);
-  if (!data) return undefined;
-  const keys = data.kvs.map((kv) => [kv.key, kv.value, kv.create_revision, kv.mod_revision, kv.version, kv.lease]);
-  return { index: revision ?? data.header.revision, digest: hash53(JSON.stringify([data.count, keys])) };
+  let index = revision;
+  let digest: number | undefined;
+  for (let key: string = OWN_KEYS.key; ; ) {
+    const range = await post('/v3/kv/range', { ...OWN_KEYS, key, ...(index && { revision: index }) });
+    const { data } = rangeSchema.safeParse(range.kind === 'answered' ? range.body : undefined);
+    if (!data) return undefined;
+    // All pages are of one revision, although clients go on writing.
+    index ??= data.header.revision;
+    const keys = data.kvs.map((kv) => [kv.key, kv.value, kv.create_revision, kv.mod_revision, kv.version, kv.lease]);
+    digest = hash53(JSON.stringify([digest ?? data.count, keys]));
+    if (!data.more || keys.length === 0) return { index, digest };
+    key = btoa(`${atob(String(data.kvs.at(-1)?.key))}\0`);
+  }
 }
