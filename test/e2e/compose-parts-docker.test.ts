@@ -20,7 +20,10 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
   afterAll(() => removeImagesOf(new Engine().docker, 'compose-parts'));
 
   /** @param services override those of the file */
-  async function run(flags: readonly string[], services: object = {}): Promise<RunRecord & { said: string }> {
+  async function run(
+    flags: readonly string[],
+    services: object = {},
+  ): Promise<RunRecord & { said: string; folder: string }> {
     const folder = temporaryFolder();
     const root = join(folder, 'image/root');
     cpSync(join(PACKAGE_ROOT, 'test/support/compose-parts'), folder, { recursive: true });
@@ -36,6 +39,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     const record = JSON.parse(stdout) as RunRecord;
     return {
       ...record,
+      folder,
       said: [stderr, record.error?.message, ...record.checks.map(({ summary }) => summary)].join('\n'),
     };
   }
@@ -78,6 +82,14 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
       workload: { command: ['bash', '-c', `${begin}; sleep 1; ${script}`] },
     });
     expect(verdict, said).toBe(expected);
+  });
+
+  inTurn(it)('replays from an archive, with the tools that it was lent', async () => {
+    const { folder } = await run(KILL_ALL);
+    await assay(folder, ['replay', 'latest', '--pack', 'run.tar.gz']);
+    expect((await assay(temporaryFolder(), ['replay', join(folder, 'run.tar.gz'), '--trust'])).all).toContain(
+      'to the byte',
+    );
   });
 
   inTurn(it)('keeps the nodes of a command line from before faults struck all servers', async () => {
