@@ -252,8 +252,14 @@ class EvidenceChecker implements Checker {
     const { ok, okDuringFaults, okAfterOutages, leaders } = this.counts;
     const { words } = this;
     const doubts = load?.doubts(nemeses.length > 0) ?? [];
-    if (!load && ok < minOk)
-      doubts.push(`only ${count(ok, 'operation')} succeeded in the whole run, at least ${grouped(minOk)} are needed`);
+    if (!load && ok < minOk) {
+      // Ten clients of a chain with one block a second can never reach a share of the usual rate.
+      const wereBusy = ok >= LEAST_DURING_FAULTS && (this.options.dropped?.() ?? 0) > wanted / 2;
+      const why = `: the clients were too busy for ${grouped(ratePerSecond)} a second, so if the system is that slow, give --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
+      doubts.push(
+        `only ${count(ok, 'operation')} succeeded in the whole run, at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
+      );
+    }
     const due = nemeses.filter(({ isOptional }) => !isOptional || this.confirmedBy.size === 0);
     const idle = due.filter(({ name }) => !this.confirmedBy.has(name)).map(({ name }) => name);
     if (idle.length > 0) doubts.push(`${[...new Set(idle)].join(', ')} never injected a fault`);

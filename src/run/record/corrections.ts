@@ -194,6 +194,16 @@ const CORRECTIONS: readonly Correction[] = [
       (counts.commands !== undefined ||
         checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown')),
   },
+  {
+    revision: 13,
+    what: 'the digest of an etcd with over 500 keys',
+    affects: ({ options }) => options.system === 'etcd',
+  },
+  {
+    revision: 13,
+    what: 'the probe of twins that speak TLS',
+    affects: ({ facts, counts }) => facts.systemCalls !== undefined && 'byzantine' in counts.faults,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -11,7 +11,14 @@ const MOST_THINGS = 250_000;
 
 const TLS = { firstType: 20, data: 23, major: 3, headerBytes: 5 } as const;
 
+/** A handshake of TLS 1.3 has no more records that look like data. */
+const RECORDS_OF_HANDSHAKE = 8;
+
 class Speech {
+  /** How many records of TLS it has sent. */
+  records = 0;
+  /** When those had become more than its handshakes explain. */
+  encryptedUs: Micros | undefined;
   readonly hearers = new Set<NodeId>();
   /** When it first said each thing, by the thing's hash. */
   readonly things = new Map<number, Micros>();
@@ -37,9 +44,14 @@ export class Speeches {
   add(from: string, to: NodeId, message: string | Uint8Array): void {
     const { ofOriginal, ofTwin } = this;
     const isFull = Math.max(ofOriginal.things.size, ofTwin.things.size) >= MOST_THINGS;
-    const { hearers, things } = from === this.traitor ? ofOriginal : ofTwin;
-    for (const thing of typeof message === 'string' ? [message] : thingsIn(message)) {
+    const speech = from === this.traitor ? ofOriginal : ofTwin;
+    const { hearers, things } = speech;
+    const bytes =
+      typeof message === 'string' ? undefined : Buffer.from(message.buffer, message.byteOffset, message.length);
+    const records = bytes && recordsIn(bytes);
+    for (const thing of records ?? [bytes?.toString('latin1') ?? String(message)]) {
       hearers.add(to);
+      if (records && ++speech.records > RECORDS_OF_HANDSHAKE * hearers.size) speech.encryptedUs ??= this.world.nowUs;
       if (isFull) return;
       const hash = hash53(thing);
       if (!things.has(hash)) things.set(hash, this.world.nowUs);
@@ -54,16 +66,25 @@ export class Speeches {
     if (silent.length > 0) return { detail: `${enumerated(silent)} spoke to no honest node`, hits: [] };
     const [originalUs, twinUs] = [ofOriginal.firstBeyond(ofTwin), ofTwin.firstBeyond(ofOriginal)];
     const [first, second] = [ofOriginal, ofTwin].map(({ hearers }) => enumerated(inOrder(hearers)));
-    if (originalUs === undefined || twinUs === undefined)
-      return { detail: `${traitor} spoke to ${first}, and ${twin} to ${second}, but they did not differ`, hits: [] };
-    const text = `${traitor} tells ${first} one thing, and ${twin} tells ${second} another`;
-    return { detail: text, hits: [{ timeUs: Math.max(originalUs, twinUs), node: traitor, text }] };
+    const hit = (text: string, ...timesUs: Micros[]) => ({
+      detail: text,
+      hits: [{ timeUs: Math.max(...timesUs), node: traitor, text }],
+    });
+    if (originalUs !== undefined && twinUs !== undefined)
+      return hit(`${traitor} tells ${first} one thing, and ${twin} tells ${second} another`, originalUs, twinUs);
+    // Two votes have one length, whatever they are for. So no run could show more than this.
+    if (ofOriginal.encryptedUs !== undefined && ofTwin.encryptedUs !== undefined)
+      return hit(
+        `${traitor} speaks to ${first}, and ${twin} to ${second}, and TLS hides whether they differ`,
+        ofOriginal.encryptedUs,
+        ofTwin.encryptedUs,
+      );
+    return { detail: `${traitor} spoke to ${first}, and ${twin} to ${second}, but they did not differ`, hits: [] };
   }
 }
 
-/** Any two encrypted messages differ. So of TLS, only the lengths of the data are compared, and no handshake. */
-function thingsIn(write: Uint8Array): string[] {
-  const bytes = Buffer.from(write.buffer, write.byteOffset, write.length);
+/** Any two encrypted messages differ. So of TLS, only the lengths of the data are compared, and no handshake. Undefined for other bytes. */
+function recordsIn(bytes: Buffer): string[] | undefined {
   const lengths: string[] = [];
   let at = 0;
   while (at + TLS.headerBytes <= bytes.length && isTlsRecord(bytes, at)) {
@@ -71,7 +92,7 @@ function thingsIn(write: Uint8Array): string[] {
     if (bytes[at] === TLS.data) lengths.push(`${length} encrypted bytes`);
     at += TLS.headerBytes + length;
   }
-  return at >= bytes.length ? lengths : [bytes.toString('latin1')];
+  return at >= bytes.length ? lengths : undefined;
 }
 
 function isTlsRecord(bytes: Buffer, at: number): boolean {

@@ -219,3 +219,13 @@ describe('twins have said different things', () => {
     expect(speeches.conclude().hits).toHaveLength(1);
   });
 });
+
+it('twins whose records of TLS have equal lengths count once both have sent more than a handshake', () => {
+  const speeches = new Speeches('n1', { nowUs: 0 });
+  const hitsAfter = (from: string, to: string, records: number) => {
+    for (let sent = 0; sent < records; sent++) speeches.add(from, to, Uint8Array.of(23, 3, 3, 0, 1, sent));
+    return speeches.conclude().hits.map(({ text }) => text);
+  };
+  expect([...hitsAfter('n1', 'n2', 20), ...hitsAfter('n1′', 'n3', 6)]).toEqual([]);
+  expect(hitsAfter('n1′', 'n3', 6)).toEqual(['n1 speaks to n2, and n1′ to n3, and TLS hides whether they differ']);
+});

@@ -95,10 +95,12 @@ it("the verdict uses the system's own terms", async () => {
 
 it('a run in which only a small share of the operations succeeded is unknown', async () => {
   const run = [phase(0, 'setup'), phase(10, 'load'), ...work(30), phase(2010, 'heal'), phase(60_000, 'end')];
-  const judgeAt = async (ratePerSecond: number) => {
-    const checker = evidence({ nemeses: [], expectLeaderChange: false, ratePerSecond });
+  const judgeAt = async (ratePerSecond: number, dropped = 0) => {
+    const checker = evidence({ nemeses: [], expectLeaderChange: false, ratePerSecond, dropped: () => dropped });
     return (await checkEvents(run, [checker], 1000))[0];
   };
+  expect((await judgeAt(200, 390))?.summary).toMatch(/too busy for 200 a second, .* --rate 5 /);
+  expect((await judgeAt(200))?.summary).not.toContain('--rate');
   expect(await judgeAt(109)).toMatchObject({ verdict: 'valid' });
   expect(await judgeAt(110)).toMatchObject({
     verdict: 'unknown',
