@@ -70,7 +70,7 @@ export interface SimulatorSettings {
   readonly skipsIdleWakeups: boolean;
   /** Whether Assay's library takes the place of a simulated machine's libvoidstar.so. */
   readonly replacesSdkLibrary: boolean;
-  /** Whether the machines' own programs are the load. They may then ask for a time without faults. */
+  /** Whether the workload is `test-commands`. The machines' programs may then ask for a time without faults. */
   readonly runsCommands: boolean;
   /** See the run's option `tellsMembers`. */
   readonly tellsMembers: boolean;

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
@@ -66,6 +67,22 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     expect([verdict, said]).toEqual(['invalid', expect.stringContaining('n2 exited by itself with code 3')]);
   });
 
+  inTurn(it)('restarts a server that listens first, and then misses its peer', async () => {
+    const command = ['bash', '-c', 'perl /serve.pl & sleep 0.5; read -r < /dev/tcp/db1/7000 && wait'];
+    const { verdict, said } = await run(KILL_ALL, { db2: { command } });
+    expect(verdict, said).toBe('valid');
+  });
+
+  inTurn(it)('knows a job among chosen services, and warns if faults strike only that', async () => {
+    const workload = {
+      command: ['bash', '-c', `echo '{"antithesis_setup":{"status":"complete"}}' > $$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`],
+    };
+    const { said } = await run(['--services', 'buckets,db1', '--nemesis', 'partition:interval=1s,rounds=1'], {
+      workload,
+    });
+    expect(said).toContain('The faults struck only companions');
+  });
+
   inTurn(it)('has a crash if a service that has listened ends like a job', async () => {
     const { verdict, said } = await run(['--nemesis', 'none'], {
       buckets: { command: ['sh', '-c', 'timeout 9 perl /serve.pl; true'] },
@@ -99,7 +116,10 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
 
   inTurn(it)("waits for another run that has its addresses, but not for the user's network", async () => {
     const engine = new Engine();
-    const [run, addresses] = [`assay-${crypto.randomUUID()}`, new Map([[GATEWAY, '10.214.0.1']])];
+    const [run, addresses] = [
+      `assay-${crypto.randomUUID()}`,
+      new Map([[GATEWAY, `10.${randomInt(214, 250)}.${randomInt(256)}.1`]]),
+    ];
     const remove = (name: string) => engine.docker.getNetwork(name).remove();
     const create = (name: string, labels = {}, onProgress = () => {}) =>
       createNetwork(engine, { run: name, labels, addresses }, { signal: new AbortController().signal, onProgress });

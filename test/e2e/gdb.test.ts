@@ -38,11 +38,12 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     const threads = async (xml: string) => {
       const words = ['-iex', `set remote threads-packet ${xml}`, ...batchOf(['info threads'])];
       const { all } = await assay(folder, ['debug', 'latest', ...EARLY, '--', ...words]);
-      return all.replace(/[()]/g, '').match(/Thread \d+ "followers" \w+/g) ?? [];
+      if (xml === 'off') expect(all).toContain('("followers" runs)');
+      return all.match(/(?<=^[* ] \d+ +Thread )\d+/gm) ?? [];
     };
     const listed = await threads('off');
     expect(listed.length).toBeGreaterThan(1);
-    expect(listed).toEqual(await threads('on'));
+    expect(listed).toEqual(await threads('auto'));
   });
 
   it('ends when gdb does, without playing the rest of the run', async () => {

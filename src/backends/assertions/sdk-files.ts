@@ -17,7 +17,15 @@ export const SDK_LIBRARY = '/usr/lib/libvoidstar.so';
 /** Where a machine has docker/stop-faults.c. */
 export const STOP_FAULTS = '/assay/borrowed/stop-faults';
 
-/** The variable that names it, for all programs in a run of test commands: a machine's own may be the workload. */
+/**
+ * The command that ends the wait of that program. During the set-up a backend runs it at once: nothing needs healing, and
+ * the start may wait for the caller.
+ */
+export function healedCommand(pid: number): string[] {
+  return [STOP_FAULTS, '--healed', String(pid)];
+}
+
+/** The variable that names the program, for all programs in a run of test commands: a machine's own may be the workload. */
 export function stopFaultsVariable({ runsCommands }: { readonly runsCommands: boolean }): Record<string, string> {
   return runsCommands ? { ANTITHESIS_STOP_FAULTS: STOP_FAULTS } : {};
 }

@@ -43,8 +43,11 @@ export interface Situation extends DiskTrouble {
   readonly member?: 'removed' | 'empty' | undefined;
   /** A companion's command may end, and may be a client that faults make fail. */
   readonly isCompanion?: boolean;
-  /** Whether it is still starting, and has a policy that starts it again. */
-  readonly mayRestart?: boolean;
+  /**
+   * Whether it is still starting, and has a policy that starts it again. `for-peer`: it listens already, so it may give up
+   * only over a failed request.
+   */
+  readonly mayRestart?: boolean | 'for-peer';
   /** Whether the run has asked it to stop. */
   readonly isStopping?: boolean;
   /** Whether any of its processes has answered. If not, its command is most likely wrong. */
@@ -148,7 +151,8 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
   const hasGivenUp = () => manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest);
-  if (mayRestart && hasGivenUp()) return 'restarted';
+  const blamesPeer = () => [...wordsOf(crash), lastWordsIn(incident.before.lines) ?? ''].some(tellsOfFailedRequest);
+  if (mayRestart && hasGivenUp() && (mayRestart === true || blamesPeer())) return 'restarted';
   // Its command may also be a script that tries a client again and again, and so lives on.
   if (isCompanion && hasGivenUp()) return 'companion-exit';
   if (end) return undefined;

@@ -17,7 +17,7 @@ import type { MachineId } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { AfterStarts } from '../after-starts.js';
 import type { SdkListener } from '../assertions/messages.js';
-import { SDK_LIBRARY } from '../assertions/sdk-files.js';
+import { healedCommand, SDK_LIBRARY } from '../assertions/sdk-files.js';
 import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
@@ -159,8 +159,11 @@ export class DockerCluster implements Cluster {
     // Without a handler, Node would end the process if `lost` rejects before anything awaits it.
     this.lost.catch(() => undefined);
     const { image, guest, hosted } = nodeTraitsOf(options.system);
-    const onSdk: SdkListener = (timeUs, id, message) =>
+    const onSdk: SdkListener = (timeUs, id, message) => {
       options.onSdk?.(timeUs, id, message, this.machines.has(id) ? programs.diskTroubleOf(id, timeUs) : {});
+      if (message.kind === 'stop-faults' && options.isSettingUp())
+        programs.start(id, { args: healedCommand(message.pid), onOutput() {}, onEnd() {} });
+    };
     this.sdk = options.onSdk && new SdkCollector(engine, parts.keeper, this.clock, onSdk, options.onNote);
     const programs = new DockerPrograms(
       parts.companions.map(({ container }) => container.id),
@@ -169,7 +172,7 @@ export class DockerCluster implements Cluster {
     this.programs = hosted ? undefined : programs;
     this.crashes = new ContainerCrashes(options, programs.companions, this.clock, engineAheadMs);
     this.restarts = new Map(
-      parts.machines.map((ties) => [ties.id, new Restarts(ties, { ...options, clock: this.clock })]),
+      parts.machines.map((ties) => [ties.id, new Restarts(ties.id, ties, { ...options, clock: this.clock })]),
     );
     this.companions = new Map(
       parts.companions.map(({ container, hasCommand }) => [

@@ -1,5 +1,5 @@
 import type { Ties } from '../../core/contracts/companions.js';
-import type { Excuse } from '../../core/history/events.js';
+import { ENDED_AS_JOB, type Excuse } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Situation } from '../crashes/rule.js';
 import { Patience, type PatienceTime } from '../patience.js';
@@ -13,7 +13,11 @@ const LIMIT_MS = 30_000;
 /** A node without a port is up after this time. One that ends sooner was started wrongly. */
 export const PORTLESS_US: Micros = 2_000_000;
 
+/** Docker counts a start as successful after this time. */
+const YOUNG_US: Micros = 10_000_000;
+
 interface Ports extends PatienceTime {
+  readonly onNote: (text: string) => void;
   readonly isSettingUp: () => boolean;
   readonly startTimeoutMs?: number | undefined;
 }
@@ -23,11 +27,13 @@ export class Restarts {
   /** The code with which a node has ended as a job. From then on, it idles. */
   exitCodeOfJob: number | undefined;
   private isUp = false;
+  private startedUs: Micros = 0;
   private hasListened = false;
   /** Present from a restart until the machine is up. */
   private tries: { pauseUs: Micros; readonly patience: Patience; readonly last: Patience } | undefined;
 
   constructor(
+    private readonly id: string,
     private readonly ties: Pick<Ties, 'restart' | 'mayBeJob'>,
     private readonly ports: Ports,
   ) {}
@@ -41,23 +47,29 @@ export class Restarts {
     return this.ties.mayBeJob === true && !this.hasListened;
   }
 
+  private get isYoung(): boolean {
+    return this.ports.clock.nowUs() - this.startedUs < YOUNG_US;
+  }
+
   started(): void {
     this.isUp = false;
+    this.startedUs = this.ports.clock.nowUs();
   }
 
   /** Call it whenever the machine is seen to be up. */
   cameUp(listens: boolean): void {
     this.isUp = true;
     this.hasListened ||= listens;
-    if (!this.ports.isSettingUp()) this.tries = undefined;
+    if (!this.ports.isSettingUp() && !this.isYoung) this.tries = undefined;
   }
 
   /** What the rule for crashes must know about an end with this code. */
   situationOf(exitCode: number | undefined): Pick<Situation, 'mayRestart' | 'isCompanion'> {
     const { restart } = this.ties;
     const isAsked = exitCode === 0 ? restart === 'always' && !this.mayBeJob : Boolean(restart);
-    const isStarting = (!this.isUp || this.ports.isSettingUp()) && !this.tries?.patience.isOver();
-    return { ...(isAsked && isStarting && { mayRestart: true }), ...(this.mayBeJob && { isCompanion: true }) };
+    const isStarting = !this.isUp || this.ports.isSettingUp();
+    const mayRestart = isAsked && !this.tries?.patience.isOver() && (isStarting || (this.isYoung && 'for-peer'));
+    return { mayRestart, ...(this.mayBeJob && { isCompanion: true }) };
   }
 
   /** Whether a node's command has done its job, so that there is nothing to judge. */
@@ -72,6 +84,7 @@ export class Restarts {
       this.tries = undefined;
       if (!this.mayBeJob || !(exitCode === 0 || excuse === 'companion-exit')) return undefined;
       this.exitCodeOfJob = exitCode ?? 1;
+      ports.onNote(this.id + ENDED_AS_JOB);
       return 0;
     }
     const limitMs = Math.max(LIMIT_MS, ports.startTimeoutMs ?? 0);

@@ -1,7 +1,7 @@
 import type { Checker, CheckResult, DoubtReason } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
-import { START_WARNING } from '../../core/history/events.js';
+import { ENDED_AS_JOB, START_WARNING } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -112,6 +112,7 @@ class EvidenceChecker implements Checker {
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
   private readonly injectedBy = new Map<string, number>();
+  private readonly endedJobs: string[] = [];
   private readonly startWarnings: string[] = [];
   private readonly unconfirmed: FaultEvent[] = [];
   /** Whether each confirmed fault has left the nodes, and the links between them, alone. Undefined before the first. */
@@ -128,6 +129,8 @@ class EvidenceChecker implements Checker {
 
   observe(event: RunEvent): void {
     if (event.kind === 'note' && event.text.startsWith(START_WARNING)) this.startWarnings.push(`${event.text}.`);
+    if (event.kind === 'note' && event.text.endsWith(ENDED_AS_JOB))
+      this.endedJobs.push(event.text.replace(ENDED_AS_JOB, ''));
     if (this.counts.phase === 'load') this.load.toUs = event.timeUs;
     else if (event.kind === 'phase' && event.phase === 'load') this.load = { fromUs: event.timeUs, toUs: event.timeUs };
     this.counts.observe(event);
@@ -185,7 +188,7 @@ class EvidenceChecker implements Checker {
   }
 
   private isOfCompanions(fault: Fault): boolean {
-    const { companions = [] } = this.options;
+    const companions = [...(this.options.companions ?? []), ...this.endedJobs];
     if ('nodes' in fault) return fault.nodes.length > 0 && fault.nodes.every((id) => companions.includes(id));
     const { links } = fault;
     return links.length > 0 && links.every(({ from, to }) => companions.includes(from) || companions.includes(to));

@@ -34,8 +34,8 @@ export class CommandCounter implements LoadEvidence {
   }
 
   /** Call it after the set-up, if the machines have no commands. */
-  expectOwnWorkload(seesAnswers: boolean): OwnWorkload {
-    this.own = new OwnWorkload(seesAnswers);
+  expectOwnWorkload(seesAnswers: boolean, companions: readonly string[]): OwnWorkload {
+    this.own = new OwnWorkload(seesAnswers, companions);
     return this.own;
   }
 

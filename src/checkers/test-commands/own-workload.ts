@@ -12,7 +12,10 @@ export class OwnWorkload {
   private hasSignSinceFault = false;
 
   /** @param seesAnswers whether {@link answered} is called */
-  constructor(private readonly seesAnswers: boolean) {}
+  constructor(
+    private readonly seesAnswers: boolean,
+    private readonly companions: readonly string[],
+  ) {}
 
   /** Whether the first answer is still to be seen. */
   get isAwaited(): boolean {
@@ -28,26 +31,32 @@ export class OwnWorkload {
   observe(event: RunEvent): void {
     this.hasFaultBegun ||= event.kind === 'fault';
     this.isHealed ||= event.kind === 'phase' && event.phase === 'recovery';
-    if (event.kind === 'assertion') this.sawSign();
+    // A fault alone may make a server reach an assertion.
+    if (event.kind === 'assertion' && (this.companions.length === 0 || this.companions.includes(event.node)))
+      this.sawSign();
   }
 
   doubts(): string[] {
-    if (!this.seesAnswers || (this.hasFaultBegun ? this.hasSignSinceFault : this.hasSign)) return [];
+    if (!this.seesAnswers || this.isSeen) return [];
     return [
-      `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered a companion, and no new assertion was reached. ` +
+      `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered a companion, and no companion reached a new assertion. ` +
         'Keep the workload running and out of --services, or write a client: `assay new system NAME --compose FILE`',
     ];
   }
 
   warnings(hasAssertions: boolean): string[] {
     if (!hasAssertions) return ['There are no test commands, and no assertion came true, so only crashes were judged.'];
-    return this.seesAnswers || this.hasSign
+    return this.seesAnswers || this.isSeen
       ? []
       : ['There are no test commands, and only the simulator sees whether a workload runs.'];
   }
 
   describe(): string {
     return `${OWN_WORKLOAD} as the workload${this.seesAnswers ? `, with ${count(this.answers, 'answer')} from nodes` : ''}`;
+  }
+
+  private get isSeen(): boolean {
+    return this.hasFaultBegun ? this.hasSignSinceFault : this.hasSign;
   }
 
   private sawSign(): void {

@@ -64,8 +64,8 @@ function introduce(command: Command, session: Session): void {
 }
 
 /**
- * The default of `--services`. Results store it, because one without it means only the cluster's services. So does a
- * command line whose `--nodes` is their number.
+ * The default of `--services`. Older results and command lines lack that option, and mean only the cluster's services.
+ * Such a command line has their number in `--nodes`.
  */
 function allServers({ members, servers }: Setup, nodes: unknown): string | undefined {
   const cluster = new Set(members.map(({ service }) => service));

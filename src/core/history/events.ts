@@ -181,6 +181,9 @@ export type Excuse = (typeof EXCUSES)[number];
 /** How a note begins that tells of a wait which the start has given up. The run's evidence repeats it as a warning. */
 export const START_WARNING = 'At the start, ';
 
+/** It follows a node's id in a note. Later faults on that node strike no server. */
+export const ENDED_AS_JOB = ' has ended without having listened, and idles from now on';
+
 /** A remark of the harness for the reader of the report: dropped operations, a node without a trace. */
 export interface NoteEvent {
   readonly kind: 'note';

@@ -126,7 +126,7 @@ export class GuestNode extends SimNode {
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
-    this.restarts = new Restarts(role.tiesOf?.(id) ?? {}, {
+    this.restarts = new Restarts(id, role.tiesOf?.(id) ?? {}, {
       ...cluster.options,
       clock: { nowUs: () => cluster.world.nowUs },
     });

@@ -1,5 +1,5 @@
 import type { SdkListener } from '../../backends/assertions/messages.js';
-import { mayHaveLines, SDK_FILES, SDK_FOLDER, tolerant } from '../../backends/assertions/sdk-files.js';
+import { healedCommand, mayHaveLines, SDK_FILES, SDK_FOLDER, tolerant } from '../../backends/assertions/sdk-files.js';
 import { SdkSink } from '../../backends/assertions/sdk-sink.js';
 import type { File } from '../../backends/sim/files/file.js';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
@@ -11,6 +11,7 @@ import { STEPS_FILE } from '../../core/history/written-steps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
 import { SystemError } from '../../core/ports/system-error.js';
+import type { Spawned } from '../guest.js';
 import type { GuestWorld } from './guest-world.js';
 
 interface OpenOutlet extends Outlet {
@@ -32,8 +33,8 @@ export class Outlets implements OutletFinder {
   private readonly newSink?: () => SdkSink;
 
   constructor(
-    { steps, world, options: { onSdk } }: Pick<GuestWorld, 'steps' | 'world' | 'options'>,
-    node: Pick<SimNode, 'id' | 'disk'> & { situation(): DiskTrouble },
+    { steps, world, options: { onSdk, isSettingUp } }: Pick<GuestWorld, 'steps' | 'world' | 'options'>,
+    node: Pick<SimNode, 'id' | 'disk'> & { situation(): DiskTrouble; spawn(spawned: Spawned): unknown },
     wallUs: Micros,
   ) {
     const { id, disk } = node;
@@ -50,7 +51,11 @@ export class Outlets implements OutletFinder {
       });
     }
     if (!onSdk) return;
-    const listener: SdkListener = (timeUs, _, message) => onSdk(timeUs, id, message, node.situation());
+    const listener: SdkListener = (timeUs, _, message) => {
+      onSdk(timeUs, id, message, node.situation());
+      if (message.kind === 'stop-faults' && isSettingUp())
+        node.spawn({ args: healedCommand(message.pid), onOutput() {}, onEnd() {} });
+    };
     this.newSink = () => new SdkSink(tolerant(listener), id);
     for (const name of Object.values(SDK_FILES)) {
       const path = `${SDK_FOLDER}/${name}`;

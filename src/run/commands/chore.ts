@@ -1,4 +1,5 @@
 import { runBriefly } from '../../backends/run-briefly.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import { POLL_US } from './command-load.js';
@@ -11,7 +12,8 @@ export async function chore(
   clock: Clock,
   machine: MachineId,
   args: readonly string[],
+  limitUs: Micros = LIMIT_US,
 ): Promise<boolean> {
   const pause = () => sleep(clock, POLL_US);
-  return (await runBriefly(machine, args, { clock, programs, limitUs: LIMIT_US, pause })) === undefined;
+  return (await runBriefly(machine, args, { clock, programs, limitUs, pause })) === undefined;
 }

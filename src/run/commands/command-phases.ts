@@ -1,4 +1,4 @@
-import { STOP_FAULTS } from '../../backends/assertions/sdk-files.js';
+import { healedCommand } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
@@ -64,7 +64,7 @@ export class CommandPhases implements Phases {
       run.note(`${machine} asked for ${seconds} s without faults`);
       const serve = async (): Promise<void> => {
         await this.periods.quiet(Math.round(1e6 * seconds));
-        await chore(programs, clock, machine, [STOP_FAULTS, '--healed', String(pid)]);
+        await chore(programs, clock, machine, healedCommand(pid));
       };
       // A node's system call may have brought the request, and must end first.
       clock.setTimer(1, () => serve().catch(this.fail));
@@ -138,6 +138,7 @@ export class CommandPhases implements Phases {
 
     run.enter('final');
     const closing = allowed();
+    while (closing && this.former.busy.includes(closing.machine)) await sleep(clock, POLL_US);
     if (closing) await load.runAlone(closing, timeoutUs);
     else if (wanted[0])
       counter.omissions.push(`${wanted[0].name} was not run, because not every command ended by itself.`);
@@ -147,7 +148,7 @@ export class CommandPhases implements Phases {
   /** The machines' own commands are the load, and go on through all phases. */
   private async runOwnWorkload(): Promise<void> {
     const { run, testbed, clock, periods, counter } = this;
-    const evidence = counter.expectOwnWorkload(run.plan.traits.virtualTime);
+    const evidence = counter.expectOwnWorkload(run.plan.traits.virtualTime, testbed.cluster.programs?.companions ?? []);
     run.hooks.add({ onAnswer: () => evidence.answered() });
     // A server may have sent the set-up's event while the workload still sleeps.
     for (const untilUs = clock.nowUs() + FIRST_ANSWER_US; evidence.isAwaited && clock.nowUs() < untilUs; )

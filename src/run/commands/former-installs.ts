@@ -5,6 +5,9 @@ import { chore } from './chore.js';
 const PATH = '/tmp/.assay-stop-faults';
 const INSTALL = ['/bin/sh', '-c', `printf %s "$1" >${PATH} && chmod 755 ${PATH}`, 'sh', '#'];
 
+/** A machine that has restarted may be paused at once. */
+const AGAIN_US = 300_000_000;
+
 /**
  * Makes the calls with which older releases installed a script for `$ANTITHESIS_STOP_FAULTS`. Nothing uses the file, but
  * the schedules of then need the time and the random draws that this took.
@@ -20,9 +23,10 @@ export class FormerInstalls {
   ) {}
 
   async repeatOn(machine: MachineId): Promise<void> {
+    const limitUs = this.machines.has(machine) ? AGAIN_US : undefined;
     this.machines.add(machine);
     this.busy.push(machine);
-    await chore(this.programs, this.clock, machine, INSTALL);
+    await chore(this.programs, this.clock, machine, INSTALL, limitUs);
     this.busy.splice(this.busy.indexOf(machine), 1);
   }
 }

@@ -25,14 +25,14 @@ export async function untilSetUp(
 ): Promise<void> {
   const { clock } = cluster;
   if (settingsOf(system).setUpEvent === false) return;
-  const limitUs = usFromMs(options.startTimeoutMs ?? LIMIT_MS);
+  const isGiven = ![undefined, system.runDefaults?.startTimeoutMs].includes(options.startTimeoutMs);
+  const limitUs = usFromMs(Math.max(options.startTimeoutMs ?? 0, isGiven ? 0 : LIMIT_MS));
   const untilUs = clock.nowUs() + limitUs;
   const comesBy = async (endUs: Micros): Promise<boolean> => {
     while (!isSetUp() && clock.nowUs() < endUs) await sleep(clock, POLL_US);
     if (!isSetUp()) await findCommands(cluster, system);
     return isSetUp();
   };
-  const isGiven = ![undefined, system.runDefaults?.startTimeoutMs].includes(options.startTimeoutMs);
   // A companion's own command may be the workload, and take its time.
   const mayBeOwn = settingsOf(system).areOptional && Boolean(cluster.programs?.companions.length);
   if (!isGiven && !mayBeOwn && (await comesBy(Math.min(untilUs, clock.nowUs() + COMMANDS_US)))) return;

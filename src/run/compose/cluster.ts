@@ -4,7 +4,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { type Member, membersOf } from './members.js';
-import { clusterAmong, isOptional, type Part, partsOf, showsServer } from './parts.js';
+import { clusterAmong, isNeeded, type Part, partsOf } from './parts.js';
 import type { Project } from './project.js';
 import { type Cast, type Machine, tie } from './ties.js';
 
@@ -63,12 +63,11 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const parts = partsOf(all, project);
   const lasting = [...parts].flatMap(([{ service, image }, part]) => (image && SERVERS.includes(part) ? service : []));
   const servers = [...new Set(lasting)];
-  // The user's own choice of nodes is taken at its word.
-  const isGuessed = !wanted || wanted.join() === servers.join();
+  // If the user has chosen none of the guessed cluster, the guess was wrong.
+  const isGuessed = members.some((member) => parts.get(member) === 'cluster') || wanted?.join() === servers.join();
   const asNode = (member: Member): Cast => {
     const part = isGuessed && parts.get(member) === 'server' ? 'server' : 'cluster';
-    const isDoubtful = part === 'server' && !member.healthCheck && !showsServer(member, all);
-    return { ...member, part, mayBeJob: isDoubtful || (part === 'server' && isOptional(member, project)) };
+    return { ...member, part, mayBeJob: part === 'server' && !isNeeded(member, all, project) };
   };
   const others = all.filter((member) => !members.includes(member) && parts.has(member));
   const tied = tie(

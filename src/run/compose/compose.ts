@@ -100,7 +100,8 @@ function hashOf({ members, companions }: Setup): string {
   const settings = [...members, ...companions].map((machine) => {
     const { id, hostNames, dataFolder, ties, image } = machine;
     // Stored hashes lack the other ties, and must stay those of their unchanged files.
-    const { dependsOn, healthCheck, volumes, postStart } = ties;
+    const { dependsOn, healthCheck, postStart } = ties;
+    const volumes = ties.volumes?.map(({ holdsNoData: _, ...volume }) => volume);
     return [
       id,
       hostNames,

@@ -34,8 +34,8 @@ export function partsOf(all: readonly Member[], project: Project): Map<Member, P
       const hasCommands = Object.keys(files).some((path) => TEST_COMMANDS.test(path));
       if (hasCommands && !cluster.includes(member)) return 'client';
     }
-    const isNeeded = cluster.length === 1 || !isOptional(member, project);
-    return cluster.includes(member) && isNeeded ? 'cluster' : 'server';
+    const isRequired = cluster.length === 1 || !isOptional(member, project);
+    return cluster.includes(member) && isRequired ? 'cluster' : 'server';
   };
   const started = [...cluster, ...all.filter(({ service }) => isEnabled(service, project))];
   return new Map(started.map((member) => [member, partOf(member)]));
@@ -46,15 +46,28 @@ export function clusterAmong(all: readonly Member[], project: Project): Member[]
   return likelyCluster(withoutTesters(all.filter(({ service }) => staysUp(service, project))));
 }
 
-/** Whether the files show that it listens: it has ports, or another service names it with one. */
-export function showsServer(member: Member, all: readonly Member[]): boolean {
-  const { published, exposed, hostNames, address = [] } = member;
-  const withPort = new RegExp(`(${hostNames.concat(address).map(hostPattern).join('|')}):\\d`);
-  return published.length + exposed.length > 0 || all.some(({ settings }) => withPort.test(settings));
+/** Whether other services rely on it as a server. Its own ports and checks may come from an anchor that a job shares. */
+export function isNeeded(member: Member, all: readonly Member[], project: Project): boolean {
+  const conditions = [...project.services.values()].map(({ depends_on }) => depends_on?.[member.service]?.condition);
+  return !isOptional(member, project) && (conditions.includes('service_healthy') || isNamedWithPort(member, all));
+}
+
+function showsServer(member: Member, all: readonly Member[]): boolean {
+  return member.published.length + member.exposed.length > 0 || isNamedWithPort(member, all);
+}
+
+function isNamedWithPort({ hostNames, address }: Member, all: readonly Member[]): boolean {
+  const withPort = new RegExp(
+    `(${hostNames
+      .concat(address ?? [])
+      .map(hostPattern)
+      .join('|')}):\\d`,
+  );
+  return all.some(({ settings }) => withPort.test(settings));
 }
 
 /** Whether some services wait for it, and none requires it. */
-export function isOptional({ service }: Member, { services }: Project): boolean {
+function isOptional({ service }: Member, { services }: Project): boolean {
   const waits = [...services.values()]
     .map(({ depends_on }) => depends_on?.[service])
     .filter((each) => each !== undefined);

@@ -126,11 +126,13 @@ function writesOf({ volumes }: Member, { source }: MountedVolume): string[] {
 /** Guesses a node's data folder again, without the volumes that others have as good a claim to. */
 function withOwnData(node: Cast, nodes: readonly Cast[], companions: readonly Cast[]): Cast {
   const writable = node.volumes.filter(({ isReadOnly }) => !isReadOnly);
+  // In a cluster of several, a volume that only one of them has is its own, whoever else mounts it.
+  const cluster = nodes.filter(({ part }) => part === 'cluster');
   const isShared = (volume: MountedVolume): boolean => {
     const isWrittenBy = (some: readonly Cast[]) =>
       some.some((other) => other !== node && writesOf(other, volume).length > 0);
     if (node.part === 'cluster')
-      return !isNamedForData(volume.path) && isWrittenBy(nodes.filter(({ part }) => part === 'cluster'));
+      return !isNamedForData(volume.path) && isWrittenBy(cluster.length > 1 ? cluster : nodes);
     return isWrittenBy([...nodes, ...companions.filter(({ part }) => part !== 'job')]);
   };
   const pathsOf = (some: readonly MountedVolume[]): string[] => some.map(({ path }) => path);

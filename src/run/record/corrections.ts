@@ -195,9 +195,14 @@ const CORRECTIONS: readonly Correction[] = [
         checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown')),
   },
   {
+    revision: SDK_TOOLS,
+    what: "how a compose file's health checks, addresses and shared volumes are read, which may change its hash",
+    affects: ({ options }) => options.system === 'compose',
+  },
+  {
     revision: 13,
     what: 'the digest of an etcd with over 500 keys',
-    affects: ({ options }) => options.system === 'etcd',
+    affects: ({ options, counts }) => options.system === 'etcd' && counts.ok > 500,
   },
   {
     revision: 13,

@@ -26,6 +26,7 @@ services:
   # A job, which nothing shows to be one.
   buckets:
     <<: *server
+    expose: [7000]
     command: [sh, -c, "echo once >> /marks/buckets"]
   metrics:
     <<: *server
@@ -36,7 +37,12 @@ services:
     build: image
     volumes: ["marks:/marks"]
     restart: on-failure
-    command: [bash, -c, "[ -e /marks/tried ] || { : > /marks/tried; exit 1; }; sleep 4; : > /marks/healthy; sleep 999"]
+    command:
+      [
+        bash,
+        -c,
+        "$$ANTITHESIS_STOP_FAULTS 0; [ -e /marks/tried ] || { : > /marks/tried; exit 1; }; sleep 4; : > /marks/healthy; sleep 999",
+      ]
   workload:
     image: compose-parts
     environment: [NET]

@@ -80,6 +80,13 @@ describe.skipIf(process.platform !== 'linux')("the collector of the SDKs' files 
     await collector.finish();
   });
 
+  it('reads more such files than it can keep open', async () => {
+    const { collector, heard, appended } = await collecting();
+    for (let at = 0; at < 200; at++) writeFileSync(appended.replace(/sdk(?=\.jsonl$)/, `own-${at}`), line(String(at)));
+    await collector.finish();
+    expect(new Set(heard).size).toBe(200);
+  });
+
   it('loses no line of writers that each empty the file and keep their own offset', async () => {
     const { collector, heard, local } = await collecting();
     const server = openSync(local, 'r+');

@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { ClusterOptions } from '../../cluster.js';
 import type { Engine } from '../engine/engine.js';
-import { LABEL } from './labels.js';
+import { isDead, ownerOf } from './labels.js';
 
 /** The name of the gateway's address. No machine can have it. */
 export const GATEWAY = '(gateway)';
@@ -46,11 +46,17 @@ export async function createNetwork(
       if (!range || !/overlap|already used/.test(messageOf(cause))) throw explained(cause);
       const holder = await holderOf(engine, range.Subnet);
       blindTries = holder ? 0 : blindTries + 1;
-      if (holder ? !holder.Labels?.[LABEL.run] : blindTries > MOST_BLIND_TRIES) {
+      const owner = ownerOf(holder?.Labels ?? {});
+      if (holder ? !owner || isDead(owner) : blindTries > MOST_BLIND_TRIES) {
         const what = `the fixed addresses need ${range.Subnet}, which ${holder ? `the network ${holder.Name}` : 'another network'} has`;
-        throw new AssayError('unsupported', what, 'Remove it, as `docker compose down` does. Or try --backend sim.', {
-          cause,
-        });
+        throw new AssayError(
+          'unsupported',
+          what,
+          `Remove it with \`${owner ? 'assay clean' : 'docker compose down'}\`. Or try --backend sim.`,
+          {
+            cause,
+          },
+        );
       }
       onProgress(`waiting for another run, which has the addresses ${range.Subnet}`);
     }

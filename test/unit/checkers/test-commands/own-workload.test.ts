@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { OwnWorkload } from '../../../../src/checkers/test-commands/own-workload.js';
+
+it.each([
+  ['client', 0],
+  ['n1', 1],
+])('an assertion of %s leaves %i doubts that a workload runs', (node, doubts) => {
+  const own = new OwnWorkload(true, ['client']);
+  own.observe({ kind: 'assertion', timeUs: 0, node, type: 'Sometimes', message: 'elected', outcome: 'true' });
+  expect(own.doubts()).toHaveLength(doubts);
+});
