@@ -36,7 +36,7 @@ jobs:
             bugs/*/*.json
           key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-bugs-
-      - run: npx --no assay certify raft --backend sim,docker --profile standard --bugs bugs --seed "$SEED" --shard ${{ matrix.part }}/4
+      - run: npx --no assay certify raft --backend sim,docker --profile standard --bugs bugs --seed "$SEED" --shard ${{ matrix.part }}/4 || [ $? -le 2 ]
         env:
           SEED: ${{ inputs.seed || github.run_number }}
       - if: ${{ !cancelled() }}
@@ -83,7 +83,7 @@ jobs:
         run: |
           cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
           npx --no assay serve --static
-          npx --no assay replay bugs --pack results/archives --results "$RUNNER_TEMP/replays" || [ $? -le 2 ]
+          npx --no assay replay bugs --pack results/archives --results "$RUNNER_TEMP/replays" || true # the merge has given the verdict
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
@@ -109,23 +109,27 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-${{ matrix.system }}-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-${{ matrix.system }}-bugs-
       - name: Certify ${{ matrix.system }}
         env:
           SEED: ${{ inputs.seed }}
-        # With `shell: bash` a pipe fails when its first command does.
-        shell: bash
         # A new seed each night, the same for all systems, and known from the date alone.
-        run: npx --no assay certify ${{ matrix.system }} --profile ${{ matrix.profile }} --seed "${SEED:-$(date -u +%Y%m%d)}" | tee certify.txt
-      - name: Summary
-        if: always()
-        run: |
-          {
-            echo "### ${{ matrix.system }}, profile ${{ matrix.profile }}"
-            echo '```'
-            cat certify.txt
-            echo '```'
-            echo 'The reports are in the artifact results-${{ matrix.system }}: open campaign.html.'
-          } >> "$GITHUB_STEP_SUMMARY"
+        run: npx --no assay certify ${{ matrix.system }} --profile ${{ matrix.profile }} --seed "${SEED:-$(date -u +%Y%m%d)}" --bugs bugs
+      - if: ${{ !cancelled() }}
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            bugs/*.json
+            bugs/*/*.json
+          key: assay-${{ matrix.system }}-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: ${{ !cancelled() }}
+        run: cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/upload-artifact@v7
         with:

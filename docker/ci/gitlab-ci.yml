@@ -41,7 +41,7 @@ verdict:
   script:
     - npx --no assay merge part-* --bugs bugs || verdict=$?
     - npx --no assay serve --static
-    - npx --no assay replay bugs --pack results/archives --results replays || [ $? -le 2 ]
+    - npx --no assay replay bugs --pack results/archives --results replays || true
     - exit "${verdict:-0}"
   artifacts:
     when: always

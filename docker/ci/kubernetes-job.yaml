@@ -3,7 +3,8 @@
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
 #
 # The volume keeps the bugs in bugs/, and each night in a folder of its own, with index.html and archives/. Start a night with
-# `kubectl create -f`, or make this the `jobTemplate` of a CronJob.
+# `kubectl create -f`, or make this the `jobTemplate` of a CronJob. If a pod is killed, the job fails without a merge: run the
+# `assay merge` below yourself.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -39,7 +39,8 @@ export async function replayFolder(
   for (const { name, runId } of shown) {
     const played = await store.open(runId).readRecord();
     const file = shown.length === 1 && /\.(tar\.gz|tgz)$/.test(pack) ? pack : join(pack, `${name}.tar.gz`);
-    if (played.virtualTime) await performPack(played, file, catalogue, session);
+    if (played.virtualTime)
+      await performPack(played, file, catalogue, session).catch((error: unknown) => session.fail(error));
     else session.note(`${name} gets no archive, because it does not run in the simulator.`);
   }
 }

@@ -150,7 +150,7 @@ describe('what 0b95538 stored', () => {
       (await quickAssay(folder, ['verify', 'latest', ...results])).stdout,
     );
     expect(changes).toEqual([]);
-    expect(proved).toContain('campaign.json, campaign.html and junit.xml are unchanged.');
+    expect(proved).toContain('campaign.json, campaign.html, junit.xml and summary.md are unchanged.');
     // The archive does not include the folders of these runs, so they cannot be checked.
     expect(unchecked).toEqual([expect.stringContaining('The results of 44 runs are not next to')]);
   });

@@ -33,7 +33,7 @@ export async function openBugFolder(path: string, system: string): Promise<BugFo
 export async function enterNight(own: RunFolder, state: BugsState, judged: () => CampaignRecord): Promise<void> {
   // Another campaign or the user may have changed the folder since this campaign began.
   const before = await openBugFolder(state.folder, judged().system);
-  requireReplayed(before, state);
+  requireFit(before, state);
   const { bugs, ...told } = afterNight(before, state);
   Object.assign(state, told);
   const record = judged();
@@ -92,14 +92,23 @@ export async function sumOfBugs(
     news: states.flatMap(({ news }) => news),
     unexplained: states.flatMap(({ unexplained }) => unexplained),
   };
-  requireReplayed(folder, sum);
+  requireFit(folder, sum);
   return sum;
 }
 
-/** @throws AssayError `bad-argument` if a schedule that failed tonight is not in the folder, which would hide that failure */
-function requireReplayed({ path, schedules, history }: BugFolder, { replays, at }: BugsState): void {
+/**
+ * @throws AssayError `bad-argument` unless the campaign's night can follow those of the folder. Writing it would then
+ *   drop a failure, undo a later night, or replace a cache that CI could not restore.
+ */
+function requireFit({ path, schedules, history }: BugFolder, { replays, at, nights }: BugsState): void {
+  if (history?.nights.some((night) => night.at === at)) return;
+  const wayOut = 'Give --bugs the folder with which the campaign began.';
+  if (nights.length > 0 && !history)
+    throw new AssayError('bad-argument', `${path} has lost its earlier nights`, wayOut);
+  const later = history?.nights.find((night) => night.at > at && nights.every((known) => known.at !== night.at));
+  if (later) throw new AssayError('bad-argument', `${path} already has the later campaign ${later.campaign}`, wayOut);
   const lost = replays.find(({ file, conclusion }) => conclusion === 'occurs' && !schedules.has(file));
-  if (!lost || history?.nights.some((night) => night.at === at)) return;
+  if (!lost) return;
   const message = `${lost.file} has failed in this campaign, but is in no bug of ${path}`;
-  throw new AssayError('bad-argument', message, 'Give --bugs the folder with which the campaign began.');
+  throw new AssayError('bad-argument', message, wayOut);
 }

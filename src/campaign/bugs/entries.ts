@@ -32,6 +32,8 @@ export function sortIntoEntries(
   now: BugMoment,
 ): { readonly entries: Entry[]; readonly unexplained: Occurrence[] } {
   const entries = structuredClone(bugs).map((bug): Entry => {
+    // An earlier merge of this night may have lacked the shard that found it.
+    if (bug.fixed?.at === now.at) bug.fixed = undefined;
     const own = bug.schedules.flatMap((schedule) => {
       const replay = replays.find(({ file }) => file === schedule.file);
       if (replay) Object.assign(schedule, { rate: replay.rate, clean: replay.clean });

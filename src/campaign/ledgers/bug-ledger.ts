@@ -118,6 +118,8 @@ export class BugLedger implements Ledger {
   async settle(): Promise<void> {
     const { store } = this.environment;
     await this.examinations?.examineAll();
+    // Campaigns enter their nights in the order in which they end.
+    this.state.at = new Date().toISOString();
     this.update();
     const needed = storedRunsOf(this.record);
     for (const runId of store.names())

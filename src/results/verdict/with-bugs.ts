@@ -1,6 +1,7 @@
 import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
 import { BUG_REPLAY, type BugNews, type BugsState } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
+import { wasPlayed } from '../words/describe-bugs.js';
 import { nameOf } from './failure.js';
 import type { Standard } from './judge.js';
 import { verdictWithout } from './known.js';
@@ -27,11 +28,9 @@ export function withBugs(record: CampaignRecord, tally: Tally, standard: Standar
 }
 
 /** A fixed bug whose schedules no longer play fails no night. But a replay has tested nothing else. */
-export function verdictOfBug(
-  { verdict, state, reason }: BugNews,
-  { profile }: Pick<CampaignRecord, 'profile'>,
-): Verdict {
-  return profile === BUG_REPLAY && state === 'undecided' && !reason ? 'unknown' : verdict;
+export function verdictOfBug(news: BugNews, { profile, bugs }: Pick<CampaignRecord, 'profile' | 'bugs'>): Verdict {
+  const isUntested = news.state === 'undecided' || (bugs !== undefined && !wasPlayed(news, bugs));
+  return profile === BUG_REPLAY && isUntested && !news.reason ? 'unknown' : news.verdict;
 }
 
 /** Whether something has occurred that fails the campaign. */

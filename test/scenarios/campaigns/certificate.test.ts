@@ -36,7 +36,14 @@ inTurn(it)('a certificate shows every change of a byte in the options, histories
   expect(evidence.length).toBeGreaterThanOrEqual(2);
   const report = join(store.path, run.id, 'report.html');
   const ofCampaign = readdirSync(folder).filter((name) => name !== 'certificate.json');
-  expect(ofCampaign).toEqual(['campaign.html', 'campaign.json', 'certificate.html', 'certificate.txt', 'junit.xml']);
+  expect(ofCampaign).toEqual([
+    'campaign.html',
+    'campaign.json',
+    'certificate.html',
+    'certificate.txt',
+    'junit.xml',
+    'summary.md',
+  ]);
   for (const path of [...evidence, report, ...ofCampaign.map((name) => join(folder, name))]) {
     const bytes = readFileSync(path);
     for (let sample = 0; sample < SAMPLES; sample++) {
