@@ -89,10 +89,10 @@ describe('a hunt of a server in the simulator', () => {
     return numbers;
   }
 
-  it('leaves the trigger of a known failure out of the episodes of most runs', async () => {
+  it('keeps the trigger of a known failure in the runs of the classics, and then in every second run', async () => {
     const failures = [{ ...CRASH, with: ['restart' as const], reason: 'old' }];
-    const numbers = await runsWithRestarts({ runs: 4, known: { file: 'known.json', failures } });
-    expect(numbers.length).toBeLessThanOrEqual(2);
+    const numbers = await runsWithRestarts({ runs: 6, known: { file: 'known.json', failures } });
+    expect(numbers).toEqual([1, 2, 4, 6]);
   });
 
   inTurn(it)('does the same once three runs have shown what triggers a failure', async () => {
