@@ -1,8 +1,10 @@
 import {
+  AssayError,
   allLinks,
   defineNemesis,
   durationMs,
   type Episode,
+  type Fault,
   inTurn,
   type Link,
   linksBetween,
@@ -54,8 +56,19 @@ export default defineNemesis({
     follow: durationMs(0).describe(
       'for isolate-leader and leader-minority: move the cut to each new leader, within this time after it appears; 0: never',
     ),
+    breaks: durationMs(0).describe(
+      'a connection times out once it has stalled this long, in the simulator; 0: as on Linux, after 15 minutes',
+    ),
   }),
   needs: () => ['cut'],
+  requireFit({ breaks }, { reset }) {
+    if (breaks > 0 && !reset.able)
+      throw new AssayError(
+        'unsupported',
+        `nemesis partition cannot break connections early: ${reset.reason}`,
+        'Leave out "breaks".',
+      );
+  },
   ignores: ({ shape }) => ({
     mix: shape !== 'any' && `the shape is ${shape}`,
     follow: shape !== 'any' && !AT_LEADER.includes(shape) && `the shape is ${shape}`,
@@ -76,15 +89,23 @@ export default defineNemesis({
     const links = cutLinks(shape, context);
     if (!links || links.length === 0) return undefined;
     const follows = options.follow > 0 && AT_LEADER.includes(shape);
-    return { faults: [{ kind: 'cut', links }], ...(follows && { moves: following(shape, context, options.follow) }) };
+    return { faults: [cutOf(links, options)], ...(follows && { moves: following(shape, context, options.follow) }) };
   },
 });
+
+function cutOf(links: readonly Link[], { breaks }: { readonly breaks: number }): Fault {
+  return { kind: 'cut', links, ...(breaks > 0 && { breaksAfterMs: breaks }) };
+}
 
 /**
  * Moves the partition to each new leader, at a random moment within `withinMs` after that leader is first seen. Each
  * move reconnects the previous leader.
  */
-function following(shape: Shape, context: NemesisContext<unknown>, withinMs: number): NonNullable<Episode['moves']> {
+function following(
+  shape: Shape,
+  context: NemesisContext<{ breaks: number }>,
+  withinMs: number,
+): NonNullable<Episode['moves']> {
   let cutOff = context.leader();
   let dueMs: number | undefined;
   return (heldMs) => {
@@ -94,7 +115,7 @@ function following(shape: Shape, context: NemesisContext<unknown>, withinMs: num
     if (dueMs === undefined || heldMs < dueMs) return undefined;
     cutOff = leader;
     dueMs = undefined;
-    return [{ kind: 'cut', links: cutLinks(shape, context) ?? [] }];
+    return [cutOf(cutLinks(shape, context) ?? [], context.options)];
   };
 }
 

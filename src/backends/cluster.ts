@@ -19,6 +19,7 @@ import type { Programs } from '../core/ports/programs.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
 import type { SdkListener } from './assertions/messages.js';
 import type { Onlooker } from './sim/onlooker.js';
+import type { OnTcpWait } from './sim/streams/stalls.js';
 
 /** What to start, and who hears of it. */
 interface ClusterSpec {
@@ -64,6 +65,8 @@ export interface SimulatorSettings {
   readonly hasFreeLogs: boolean;
   /** See the run's option `pinsHost`. */
   readonly pinsHost: boolean;
+  /** See the run's option `linuxTcp`. */
+  readonly hasLinuxTcp: boolean;
   /** See the run's option `thrifty`. */
   readonly isThrifty: boolean;
   /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
@@ -97,6 +100,7 @@ export interface NodeObservers {
   readonly onSend: (timeUs: Micros, link: Link, message: unknown) => void;
   /** Called when a guest of the simulator writes to a companion's connection. */
   readonly onAnswer: (node: NodeId) => void;
+  readonly onTcpWait: OnTcpWait;
   /** Called for each line that a guest of the simulator logs. */
   readonly onLogLine: (timeUs: Micros, node: NodeId, text: string) => void;
   /** Called when a guest of the simulator has changed or synced a file. */
@@ -152,6 +156,7 @@ const DEFAULTS: Settings = {
   isLean: false,
   hasFreeLogs: true,
   pinsHost: true,
+  hasLinuxTcp: true,
   isThrifty: true,
   skipsIdleWakeups: true,
   replacesSdkLibrary: true,

@@ -3,6 +3,7 @@ import { AssayError, invariant } from '../core/kernel/errors.js';
 import { runNodes } from '../core/kernel/ids.js';
 import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
 import { awaitedFunctions } from './faults/aim.js';
+import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
 import { plannedKinds } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
@@ -25,6 +26,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
     startTimeoutMs: options.startTimeoutMs,
     signal: run.signal,
     onNote: run.note,
+    onTcpWait: recordingTcpWaits(run),
     onProgress: (text) => run.progress.say(text),
     ...faultSettings(run),
     ...simulatorSettings(run),
@@ -69,15 +71,15 @@ export async function removeCluster(run: RunContext): Promise<void> {
 }
 
 function faultSettings(run: RunContext): FaultSettings {
-  const { plan, hooks } = run;
+  const { plan, hooks, liveness } = run;
   return {
     kinds: plannedKinds(plan),
     upgrades: [
       ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
       ...scheduledFaults(plan.options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
     ],
+    calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcpWaitsUntilUs),
     isSettingUp: () => run.loadStartUs === undefined,
-    calmFromUs: () => hooks.ask('calmFromUs')[0] ?? 0,
     isChangeHopeless: (askedUs) => hooks.ask('isChangeHopeless', askedUs).includes(true),
   };
 }
@@ -95,6 +97,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands }: Ru
     tellsMembers: options.tellsMembers === true,
     hasFreeLogs: options.freeLogs === true,
     pinsHost: options.pinsHost === true,
+    hasLinuxTcp: options.linuxTcp === true,
     holdsThreads: options.holdsThreads === true,
     seesFunctions: isAimed || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],

@@ -3,6 +3,7 @@ import { isolationOf, promiseOf } from '../core/contracts/system.js';
 import type { Operation } from '../core/history/events.js';
 import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
+import { untilTcpResumes } from './faults/tcp-waits.js';
 import { endsAtStandstill } from './features/early-end.js';
 import { addLoadFeatures, type Observers } from './features/features.js';
 import { Clients } from './load/clients.js';
@@ -76,6 +77,8 @@ export class RunPhases implements Phases {
     // Stop the node clients now, so that their load does not delay the recovery.
     const nodeClientsEnded = clients.ofNodes?.stop();
     await testbed.injector.healEverything();
+    const resuming = untilTcpResumes(run, clock);
+    if (resuming) await resuming;
 
     run.enter('recovery');
     const isStuck = endsAtStandstill(run);

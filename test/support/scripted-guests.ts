@@ -1,6 +1,7 @@
 import { resolveClusterOptions } from '../../src/backends/cluster.js';
 import { LinkNetwork } from '../../src/backends/network/network.js';
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
+import { Stalls } from '../../src/backends/sim/streams/stalls.js';
 import { Tcp } from '../../src/backends/sim/streams/tcp.js';
 import { World } from '../../src/backends/sim/world.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
@@ -20,6 +21,7 @@ export class ScriptedGuests {
   readonly clock = new HarnessClock(this.world);
   readonly network: LinkNetwork;
   readonly tcp: Tcp;
+  readonly stalls = new Stalls(this.world);
   readonly n1: GuestNode;
   readonly n2: GuestNode;
   readonly sight: Sight | undefined;
@@ -37,7 +39,7 @@ export class ScriptedGuests {
     const nodes = ['n1', 'n2'];
     const random = new Random(seed);
     this.network = new LinkNetwork(world, nodes, random.fork('network'), [2000, 5000]);
-    this.tcp = new Tcp(world, this.network, nodes, random.fork('tcp'), () => {});
+    this.tcp = new Tcp(world, this.network, nodes, random.fork('tcp'), () => {}, this.stalls);
     const options = {
       system: raft,
       systemOptions: {},

@@ -12,6 +12,7 @@ import type { LinkNetwork } from '../network/network.js';
 import type { SimNode } from './node.js';
 import type { SimRequests } from './requests.js';
 import type { Resets } from './streams/resets.js';
+import type { Stalls } from './streams/stalls.js';
 import type { Twins } from './twins/twins.js';
 import type { World } from './world.js';
 
@@ -31,6 +32,7 @@ export interface Population {
   readonly functions?: Functions | undefined;
   /** Absent if the nodes have no TCP. */
   readonly resets?: Resets;
+  readonly stalls?: Stalls | undefined;
   /** Absent if the nodes are no guests. */
   readonly twins?: Twins;
   readonly facts?: Readonly<Record<string, string>>;

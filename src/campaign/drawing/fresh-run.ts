@@ -1,7 +1,11 @@
+import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { variedAmong } from '../../core/contracts/system-groups.js';
 import { hasOnlyTransactions, type Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { EARLY_BREAK } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
 import { damageChoices } from './left-out.js';
@@ -30,6 +34,9 @@ const SHARES = {
   /** The workload uses boundary values, if the system accepts any JSON. */
   boundaryValues: 0.35,
 } as const;
+
+/** The share of the partitions that break connections early, and after which stalls. */
+const EARLY_BREAKS = { share: 0.3, after: ['400ms', '1500ms', '3s'] } as const;
 
 /** A rate so low that parts of a system fall idle, in operations per second. */
 const QUIET_RATE = 6;
@@ -94,7 +101,13 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
   const wishedRate = Math.round(between(load, scale.rates));
   const wishedMs = tempo.system * between(random.fork('time'), scale.runMs);
   const usualMs = Math.max(scale.runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
-  const { nemeses, neededMs = usualMs } = drawFaults(target, schedule, faultTempo, random.fork('nemeses'));
+  const { nemeses, neededMs = usualMs } = drawFaults(
+    target,
+    schedule,
+    faultTempo,
+    random.fork('nemeses'),
+    systemOptions,
+  );
   const timeLimitMs = Math.round(Math.min(scale.runMs.to, Math.max(scale.runMs.least, neededMs)));
   const rate = Math.max(scale.rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
   const timeoutMs = wishes.isWaitedOut ? Math.min(...scale.operationTimeoutsMs) : load.pick(scale.operationTimeoutsMs);
@@ -142,18 +155,33 @@ export function drawFaults(
   schedule: DirectedSchedule,
   tempo: number,
   random: Random,
+  systemOptions: RunOptions['systemOptions'] = target.quarry.systemOptions,
 ): { nemeses: RunOptions['nemeses']; neededMs: number | undefined } {
   const { outageFactor, longestDelayMs = Infinity, jumpMs, slowSyncMs, damagesFiles } = target.scale;
   const stretch = { tempo, outageFactor, longestMs: longestDelayMs };
   let neededMs: number | undefined;
-  const nemeses = schedule.map((nemesis) => {
+  const nemeses = schedule.map((nemesis, place) => {
     const { name, options, durationMs, intervalMs } = drawNemesis(withSlowSync(nemesis, slowSyncMs), random, stretch);
     if (nemesis.rounds !== undefined) neededMs ??= nemesis.rounds * (intervalMs + durationMs);
     const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
-    return { name, options: { ...options, ...jump, ...damage }, ifPossible: true };
+    const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${place}`));
+    return { name, options: { ...options, ...jump, ...damage, ...breaks }, ifPossible: true };
   });
   return { nemeses, neededMs };
+}
+
+function drawBreaks(
+  target: Target,
+  systemOptions: RunOptions['systemOptions'],
+  random: Random,
+): Record<string, string> {
+  const { system, traits, catalogue, quarry } = target;
+  const isAllowed = isBuiltInNemesis('partition', catalogue) && !quarry.without?.includes(EARLY_BREAK);
+  if (!isAllowed || !areGuests(system, traits) || !random.chance(EARLY_BREAKS.share)) return {};
+  const { program } = nodeTraitsOf(system);
+  const hasTcp = !program || orUndefined(() => program.program(system.options.parse(systemOptions)).hasConnections);
+  return hasTcp ? { breaks: random.pick(EARLY_BREAKS.after) } : {};
 }
 
 function withSlowSync(nemesis: DirectedNemesis, delay: Range | undefined): DirectedNemesis {

@@ -1,6 +1,7 @@
 import type { Abilities } from '../../core/contracts/system.js';
-import type { Fault } from '../../core/ports/faults.js';
+import { breaksEarly, type Fault } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { find, traitsOf } from '../../run/catalogue/catalogue.js';
@@ -33,13 +34,17 @@ export async function scheduleFor(
   const kinds = schedule.faults.map(({ fault }) => fault.kind);
   const abilities = await backend.abilities(system, kinds, systemOptions);
   const changes = new Set<string>();
-  const faults = schedule.faults.flatMap(({ at, ...untimed }) => {
+  const faults = schedule.faults.flatMap(({ at, ...untimed }): ScheduledFault[] => {
     const scheduled = at && hasThreads(abilities) ? { ...untimed, at } : untimed;
     const { fault } = scheduled;
     const reason = whyNot(fault, abilities);
     if (reason !== undefined) changes.add(`The fault ${fault.kind} is left out: ${reason}.`);
     if (reason !== undefined) return [];
     if (at && !hasThreads(abilities)) changes.add(`The fault ${fault.kind} waits for no function: ${NO_FUNCTIONS}.`);
+    if (fault.kind === 'cut' && breaksEarly(fault) && !abilities.reset.able) {
+      changes.add('A cut breaks no connection early: the real kernel decides that.');
+      return [{ ...scheduled, fault: { kind: 'cut', links: fault.links } as const }];
+    }
     if (!damagesFiles(fault) || traitsOf(backendName, catalogue).virtualTime) return [scheduled];
     changes.add(
       'A power failure loses unsynced writes as the real file system does, without the damage that the simulator chose.',

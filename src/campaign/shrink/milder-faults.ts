@@ -1,4 +1,4 @@
-import type { Fault, Link } from '../../core/ports/faults.js';
+import { breaksEarly, type Fault, type Link } from '../../core/ports/faults.js';
 
 /**
  * Delays are not halved below this value, because they would be indistinguishable from the simulator's normal delays.
@@ -19,7 +19,7 @@ export function milderThan(fault: Fault): Fault[] {
  */
 export function strengthOf(fault: Fault): number {
   const reach = 'nodes' in fault ? fault.nodes.length : fault.links.length;
-  const damage = fault.kind === 'power' ? (fault.damage?.length ?? 0) : 0;
+  const damage = fault.kind === 'power' ? (fault.damage?.length ?? 0) : Number(breaksEarly(fault));
   return (Math.log2(1 + reach) + damage + Math.log2(1 + delayMsOf(fault))) / 20;
 }
 
@@ -47,6 +47,7 @@ function shorter(fault: Fault): Fault[] {
 }
 
 function lessDamaging(fault: Fault): Fault[] {
+  if (fault.kind === 'cut' && breaksEarly(fault)) return [{ kind: 'cut', links: fault.links }];
   if (fault.kind !== 'power' || !fault.damage?.length) return [];
   const { damage, ...plain } = fault;
   return [plain, ...(damage.length > 1 ? damage.map((_, at) => ({ ...plain, damage: damage.toSpliced(at, 1) })) : [])];

@@ -68,6 +68,8 @@ export class Availability implements ProgressRule {
   /** Whether an operation had to wait for a free client after the recovery began. */
   private wasBusy = false;
   private lastUs: Micros = 0;
+  /** How long the recovery had to wait for TCP after the last heal. */
+  private tcpWaitUs: Micros = 0;
   private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
   /** The services (read, update) that clients invoked before the final reads. */
   private readonly asked = new Set<Service>();
@@ -93,7 +95,8 @@ export class Availability implements ProgressRule {
 
   /** "all faults were healed" */
   private get healed(): string {
-    return `all faults ${this.health.isBetrayed ? 'but the traitors ' : ''}were healed`;
+    const ofTcp = this.tcpWaitUs > 0 ? ` and TCP had waited ${formatDuration(this.tcpWaitUs)} more to retransmit` : '';
+    return `all faults ${this.health.isBetrayed ? 'but the traitors ' : ''}were healed${ofTcp}`;
   }
 
   /** The reason, if any, why correct nodes may recover late after the faults of this run. */
@@ -114,6 +117,9 @@ export class Availability implements ProgressRule {
         if (event.phase === 'load') this.load.lastOkUs = event.timeUs;
         if (event.phase === 'heal') this.endOutage(event.timeUs);
         if (event.phase === 'recovery') {
+          const { tcpWaitsUntilUs, changedUs } = this.health;
+          if (tcpWaitsUntilUs > (this.phases.get('heal') ?? 0))
+            this.tcpWaitUs = Math.min(tcpWaitsUntilUs, event.timeUs) - changedUs;
           // Treat operations still in flight as invoked at the start of the recovery. Otherwise a cluster on which all
           // clients hang would count as untested instead of failing.
           for (const invoke of this.outstanding.values()) this.askedUs.set(serviceOf(invoke), event.timeUs);
@@ -317,6 +323,7 @@ export class Availability implements ProgressRule {
     const unhealed = this.unhealed();
     if (unhealed !== undefined) facts.unhealed = unhealed;
     if (this.health.crashed.size > 0) facts[STILL_CRASHED] = [...this.health.crashed].join(', ');
+    if (this.tcpWaitUs > 0) facts.tcpWaitMs = msFromUs(this.tcpWaitUs);
     if (ended > 0) facts.okShare = Number((ok / ended).toFixed(4));
     if (recoveryAt !== undefined && this.servedUs.size > 0) {
       facts.recoveryMs = msFromUs(this.recoveredAfterUs(recoveryAt));

@@ -159,7 +159,12 @@ export class CatchUp implements ProgressRule {
     if (this.excuse !== undefined || this.health.inForce().length > 0 || this.isRestless(event.timeUs)) return;
     const { timeUs, beganUs = timeUs } = event;
     const stuck = nodes.flatMap((node) => {
-      const sinceUs = Math.max(this.health.before.changedUs, beganUs, this.standings.get(node)?.sinceUs ?? timeUs);
+      const sinceUs = Math.max(
+        this.health.before.changedUs,
+        this.health.tcpWaitsUntilUs,
+        beganUs,
+        this.standings.get(node)?.sinceUs ?? timeUs,
+      );
       return timeUs - sinceUs > this.patienceUs ? [notAdded(node, sinceUs, event)] : [];
     });
     this.outsiders.push(...stuck);

@@ -44,7 +44,7 @@ interface Period {
   readonly goal: number;
   /** The nodes that have not reported that index since, each with the highest one that it has reported. */
   readonly laggards: Map<NodeId, number>;
-  /** When a lagging node last advanced. */
+  /** When a lagging node last advanced, or TCP last waited. */
   progressUs: Micros;
   readonly served: Set<Service>;
   readonly unserved: Map<Service, { readonly count: number; readonly lastUs: Micros }>;
@@ -209,6 +209,7 @@ export class HealedMajority implements ProgressRule {
   }
 
   private judge(period: Period, nowUs: Micros): void {
+    period.progressUs = Math.max(period.progressUs, Math.min(nowUs, this.health.tcpWaitsUntilUs));
     if (period.served.size > 0 && period.served.size === this.services.size && period.laggards.size === 0) {
       this.converged[period.quorum.length < this.options.cluster.nodes.length ? 'majorities' : 'clusters']++;
       this.period = undefined;

@@ -51,6 +51,8 @@ export class Health {
   readonly slowMachines = new Set<NodeId>();
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
+  /** Until when TCP's backoff keeps a simulated connection silent although its links work. No limit runs before then. */
+  tcpWaitsUntilUs: Micros = 0;
   /** The state just before the latest fault event. */
   before: { readonly changedUs: Micros; readonly wasCalm: boolean; readonly doubt: string | undefined } = {
     changedUs: 0,
@@ -65,6 +67,7 @@ export class Health {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash') this.crashed.add(event.node);
+    else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcpWaitsUntilUs = event.tcpWaitsUntilUs;
     else this.timeline.observe(event);
   }
 

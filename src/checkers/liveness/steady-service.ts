@@ -184,6 +184,9 @@ class SteadyServiceChecker implements ProgressRule {
   /** The periods that have ended. */
   private judged: { readonly fromUs: Micros; readonly untilUs: Micros; readonly period: CalmPeriod }[] = [];
   private longestWaitUs: Micros = 0;
+  /** Since when TCP has been waiting, and for how long it had before. */
+  private tcpSinceUs: Micros | undefined;
+  private tcpWaitedUs: Micros = 0;
 
   constructor(
     private readonly health: Health,
@@ -215,6 +218,7 @@ class SteadyServiceChecker implements ProgressRule {
 
   observe(event: RunEvent): void {
     if (this.machine) this.observeMachine(this.machine, event);
+    this.observeTcp(event.timeUs);
     switch (event.kind) {
       case 'phase':
         this.endPeriod(event.timeUs);
@@ -286,7 +290,11 @@ class SteadyServiceChecker implements ProgressRule {
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     const { length } = this.stallsUs;
-    const stalls = length === 0 ? '' : ` The machine or a node stalled ${count(length, 'time')}.`;
+    const ofTcp =
+      this.tcpWaitedUs > 0
+        ? ` For ${formatDuration(this.tcpWaitedUs)}, TCP was still waiting to retransmit, which is not judged.`
+        : '';
+    const stalls = length === 0 ? ofTcp : ` The machine or a node stalled ${count(length, 'time')}.`;
     const unjudged = this.whyNotJudged();
     if (unjudged !== undefined)
       return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${unjudged}${stalls}` };
@@ -330,6 +338,19 @@ class SteadyServiceChecker implements ProgressRule {
 
   private needlessAfterUs(): Micros {
     return ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
+  }
+
+  /** A connection that resumes late is like a late heal: it may cost an election. */
+  private observeTcp(nowUs: Micros): void {
+    const { tcpSinceUs, judging } = this;
+    if (judging && nowUs < this.health.tcpWaitsUntilUs) {
+      this.tcpSinceUs ??= nowUs;
+      this.endPeriod(nowUs);
+    } else if (tcpSinceUs !== undefined) {
+      this.tcpWaitedUs += nowUs - tcpSinceUs;
+      this.tcpSinceUs = undefined;
+      this.beginPeriod(nowUs);
+    }
   }
 
   /**
@@ -383,7 +404,7 @@ class SteadyServiceChecker implements ProgressRule {
 
   /** @param disturbedUs when the injection or heal that starts this period began */
   private beginPeriod(fromUs: Micros, disturbedUs = fromUs): void {
-    const found = this.judging ? healthyQuorum(this.health, this.rule) : undefined;
+    const found = this.judging && this.tcpSinceUs === undefined ? healthyQuorum(this.health, this.rule) : undefined;
     const hasTraitors = this.health.copied.size > 0;
     if (!found || !(found.isAlone || this.judgesPartialPartitions || (hasTraitors && found.isSealed))) return;
     const { nodes: quorum, isAlone } = found;

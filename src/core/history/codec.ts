@@ -117,6 +117,7 @@ const SCHEMAS = {
     excuse: z.enum(EXCUSES).optional(),
     crash: crash.optional(),
     traitors: z.array(z.string()).optional(),
+    tcpWaitsUntilUs: timeUs.optional(),
   }),
   trace: z.looseObject({ kind: z.literal('trace'), timeUs, node: z.string(), name: z.string() }),
 } as const satisfies Record<RunEvent['kind'], z.ZodType>;

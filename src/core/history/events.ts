@@ -198,6 +198,8 @@ export interface NoteEvent {
    * after its probe. Hosted nodes, whose lies are scripted, get no such note.
    */
   readonly traitors?: readonly NodeId[];
+  /** Until then, TCP's backoff keeps a simulated connection silent although its links work. It replaces an earlier such time. */
+  readonly tcpWaitsUntilUs?: Micros;
 }
 
 /** Whether the event is an invocation or a completion. */

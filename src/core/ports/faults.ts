@@ -43,8 +43,11 @@ export const RESET_MOMENTS = ['send', 'connect', 'transfer'] as const;
 
 /** Faults that a nemesis can ask for. Each backend declares which of them it can inject. */
 export type Fault =
-  /** No message passes these links. */
-  | { readonly kind: 'cut'; readonly links: readonly Link[] }
+  /**
+   * No message passes these links. With `breaksAfterMs`, a connection over them that has stalled for so long times out at
+   * its next retransmission, as with a low `tcp_retries2`.
+   */
+  | { readonly kind: 'cut'; readonly links: readonly Link[]; readonly breaksAfterMs?: number | undefined }
   /** SIGKILL: memory is lost, written bytes survive. The undo restarts the node. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[] }
   /**
@@ -200,4 +203,11 @@ export function mostHitBy(fault: Fault): NodeId[] {
   const linksOf = (node: NodeId) => fault.links.filter(({ from, to }) => from === node || to === node).length;
   const most = Math.max(...nodesOf(fault).map(linksOf));
   return nodesOf(fault).filter((node) => linksOf(node) === most);
+}
+
+/** The name of a cut's `breaksAfterMs`, for `--without`. */
+export const EARLY_BREAK = 'early-break';
+
+export function breaksEarly(fault: Fault): boolean {
+  return fault.kind === 'cut' && fault.breaksAfterMs !== undefined;
 }

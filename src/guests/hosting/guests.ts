@@ -4,6 +4,7 @@ import { saveDataFiles, saveLog } from '../../backends/saved-log.js';
 import type { Population, Surroundings } from '../../backends/sim/population.js';
 import type { SimRequests } from '../../backends/sim/requests.js';
 import type { Resets } from '../../backends/sim/streams/resets.js';
+import { Stalls } from '../../backends/sim/streams/stalls.js';
 import { Tcp } from '../../backends/sim/streams/tcp.js';
 import type { Twins } from '../../backends/sim/twins/twins.js';
 import { stepsReader } from '../../backends/written-steps.js';
@@ -33,6 +34,7 @@ const LOOK_AGAIN_US = 5000;
 export class Guests implements Population {
   readonly functions: Sight | undefined;
   readonly resets: Resets;
+  readonly stalls: Stalls | undefined;
   readonly twins: Twins;
   readonly companions: ReadonlyMap<MachineId, Companion>;
   readonly programs: MachinePrograms | undefined;
@@ -53,12 +55,14 @@ export class Guests implements Population {
     private readonly ties?: SimTies,
   ) {
     const { world, network, options } = surroundings;
+    this.stalls = options.hasLinuxTcp ? new Stalls(world, options.onTcpWait) : undefined;
     const tcp = new Tcp(
       world,
       network,
       options.nodes,
       options.random.fork('tcp'),
       (link, bytes) => options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
+      this.stalls,
       ties?.addresses,
     );
     tcp.onAnswer = options.onAnswer;

@@ -211,6 +211,11 @@ export const runOptionsSchema = z.object({
    */
   pinsHost: z.boolean().optional(),
   /**
+   * Whether the connections of guests back off and time out as on Linux. Those of older runs and schedules break at
+   * random, and back off for at most 3.2 s. Default: true, except with a schedule.
+   */
+  linuxTcp: z.boolean().optional(),
+  /**
    * Whether guests get the variables and files for their own assertions. Older runs and schedules have other events.
    * Default: true, except with a schedule.
    */

@@ -45,7 +45,7 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('remove-member'), nodes, wipe: z.boolean(), staysAt: z.enum(CHANGE_STAGES).optional() }),
   z.object({ kind: z.literal('upgrade'), nodes, options: z.record(z.string(), z.unknown()) }),
   z.object({ kind: z.literal('byzantine'), nodes, behaviour: z.enum(TREASONS), against: z.array(z.string()) }),
-  z.object({ kind: z.literal('cut'), links }),
+  z.object({ kind: z.literal('cut'), links, breaksAfterMs: milliseconds.optional() }),
   z.object({ kind: z.literal('delay'), links, meanMs: milliseconds, jitterMs: milliseconds }),
   z.object({ kind: z.enum(['loss', 'duplicate']), links, probability }),
   z.object({ kind: z.literal('reorder'), links, probability, byMs: milliseconds }),

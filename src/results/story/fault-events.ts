@@ -28,9 +28,10 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
       if (faults.some(({ id, phase }) => id === event.id && phase === 'heal')) return [];
     }
     const text = textOf(event, faults);
-    const damage = event.phase === 'inject' ? explainDamage(fault, explained) : '';
+    const damage = event.phase === 'inject' ? explainDamage(fault, explained) + explainBreaks(fault) : '';
     const doubt = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
-    return text === undefined ? [] : [{ timeUs: beganUs, text: text + damage + doubt }];
+    const breaks = (fault.kind === 'cut' && probe.hits) || [];
+    return text === undefined ? [] : [...breaks, { timeUs: beganUs, text: text + damage + doubt }];
   });
   return [...twinEvents(twins), ...others];
 }
@@ -49,6 +50,11 @@ function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): s
     return phase === 'inject' ? `${words}, as ${words?.startsWith(`${node} `) ? 'it' : node} ${enters}` : words;
   if (phase === 'heal') return `${node} goes on in ${name}`;
   return `${node} is held${end ? ` for ${formatDuration(end.timeUs - begin.timeUs)}` : ''} as it ${enters}`;
+}
+
+function explainBreaks(fault: Fault): string {
+  if (fault.kind !== 'cut' || fault.breaksAfterMs === undefined) return '';
+  return `, and connections break once they have stalled for ${lasting(fault.breaksAfterMs)}`;
 }
 
 type Words = readonly [begins: string, ends: string | undefined];

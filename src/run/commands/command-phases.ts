@@ -9,6 +9,7 @@ import type { MachineId } from '../../core/ports/programs.js';
 import { Aim } from '../faults/aim.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
+import { untilTcpResumes } from '../faults/tcp-waits.js';
 import type { Observers } from '../features/features.js';
 import { predatesSdkTools } from '../record/corrections.js';
 import type { RunContext } from '../run-context.js';
@@ -129,6 +130,8 @@ export class CommandPhases implements Phases {
 
     run.enter('heal');
     await Promise.all([testbed.restarts?.stop(), periods.end()]);
+    const resuming = untilTcpResumes(run, clock);
+    if (resuming) await resuming;
 
     run.enter('recovery');
     const wanted = drivers.hasStarted ? script.closing : [];

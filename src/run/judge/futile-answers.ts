@@ -84,7 +84,7 @@ export class FutileAnswers {
     const repeats = (lag.repeats.get(key) ?? 0) + 1;
     if (repeats > 1 || lag.repeats.size < MOST_CONTENTS) lag.repeats.set(key, repeats);
     const { fromUs, commitIndex, operations } = lag;
-    const forUs = timeUs - fromUs;
+    const forUs = timeUs - Math.max(fromUs, this.liveness.health.tcpWaitsUntilUs);
     const least = Math.max(LEAST.repeats, this.leastPerUs * forUs, LEAST.perOperation * operations);
     const isLoop = forUs >= this.limitUs && repeats >= least;
     return isLoop ? { fromUs, commitIndex, repeats } : undefined;

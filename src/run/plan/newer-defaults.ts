@@ -1,4 +1,5 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { breaksEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
@@ -10,6 +11,7 @@ export const FRESH_DEFAULTS = [
   'readsFirst',
   'watchesElections',
   'pinsHost',
+  'linuxTcp',
 ] as const;
 
 /** All options that the repeat of an older run may have to turn off. */
@@ -25,7 +27,11 @@ export function switched(names: readonly (keyof Switches)[], isOn: boolean): Swi
 export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunOptions {
   const { schedule } = options;
   // The schedule may come from a run on real machines, which has no such option.
-  const all = { ...(schedule?.shows?.checker === ASSERTIONS && { assertions: true }), ...options };
+  const all = {
+    ...(schedule?.shows?.checker === ASSERTIONS && { assertions: true }),
+    ...(schedule?.faults.some(({ fault }) => breaksEarly(fault)) && { linuxTcp: true }),
+    ...options,
+  };
   for (const name of ['pacesFinalReads', ...FRESH_DEFAULTS] as const) {
     const isOn = all[name] ?? !(name === 'pacesFinalReads' ? schedule?.shows : schedule);
     delete all[name];

@@ -1,7 +1,7 @@
 import type { Abilities } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { runNodes } from '../../core/kernel/ids.js';
-import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { breaksEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { COPIES } from '../../core/ports/traitors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -64,6 +64,10 @@ export function requirePlayable(
       throw new AssayError('unsupported', message, 'Remove its "at".');
     }
     if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);
+    if (breaksEarly(fault) && !abilities.reset.able) {
+      const message = `${which} cannot break connections early: ${abilities.reset.reason}`;
+      throw new AssayError('unsupported', message, 'Remove its "breaksAfterMs".');
+    }
     if (lost && fault.kind !== 'power')
       throw new AssayError('bad-argument', `${which} has "lost", which only a power failure may have`, 'Remove it.');
     const losers = lost?.map(({ node }) => node) ?? [];

@@ -41,7 +41,7 @@ export class SimFaults implements Faults {
     private readonly clock: Clock,
     nodes: ReadonlyMap<NodeId, SimNode>,
     private readonly network: LinkNetwork,
-    private readonly population: Pick<Population, 'resets' | 'twins'>,
+    private readonly population: Pick<Population, 'resets' | 'stalls' | 'twins'>,
     private readonly requests: SimRequests,
     private readonly abilities: Abilities,
     /** Used to ask the current leader for a leadership transfer or a membership change. */
@@ -55,7 +55,8 @@ export class SimFaults implements Faults {
     if (!ability.able) throw new AssayError('unsupported', `sim cannot do ${fault.kind}: ${ability.reason}`);
     // Do not add an `await` here: it would move the harness's next step behind other events, and so change the runs of
     // known seeds.
-    const active = await this.begin(fault, losses);
+    const begun = await this.begin(fault, losses);
+    const active = this.population.stalls?.during(fault, begun) ?? begun;
     return injected(await active.confirm(), (onJoining) => active.undo(onJoining));
   }
 

@@ -5,16 +5,13 @@ import { type Errno, SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../process-time.js';
 import type { World } from '../world.js';
 import type { Break } from './resets.js';
+import type { Retransmission, Sender, Timeouts } from './retransmission.js';
 import type { Payload, Segment } from './segment.js';
 
 /** Bytes that may be written and not yet read by the other side. */
 const WINDOW = 2 ** 20;
 
-/** The wait before unacknowledged segments are sent again. It doubles up to the limit. */
-const RETRANSMIT_US = { first: 200_000, most: 3_200_000 } as const;
-
-/** How long Linux retries a connection request while the listener's backlog is full. */
-const PUT_OFF_US = 127_000_000;
+const WINDOW_PROBE_US = 3_200_000;
 
 const END = new Uint8Array(0);
 
@@ -25,8 +22,9 @@ export interface SocketPlace {
   readonly remote: Address;
   /** The machine at the other end. Twins share an address, but not this name. */
   readonly farMachine: string;
-  /** How long segments may stay unacknowledged before the connection breaks. */
-  readonly patienceUs: Micros;
+  retransmissionOf(sender: Sender): Retransmission;
+  /** Whether packets can reach the other machine. */
+  isReachable(): boolean;
   /**
    * Sends a segment to the other end. It may be lost or duplicated.
    *
@@ -53,7 +51,7 @@ const NOBODY: Owner = { defer: (happen) => happen(), wake: () => {} };
  * One end of a TCP connection. As in a kernel, it keeps working while its process is paused, and after the process has
  * closed it.
  */
-export class Socket implements Stream {
+export class Socket implements Stream, Sender {
   readonly local: Address;
   readonly remote: Address;
   isConnecting = false;
@@ -64,8 +62,10 @@ export class Socket implements Stream {
   onClose: () => void = () => {};
   /** The sizes of its buffers. Its window is the sum of its sending buffer and its peer's receiving buffer. */
   buffers = { sending: WINDOW, receiving: WINDOW };
-  /** The longest stall that it accepts for data and for a keep-alive probe, if its program has set a limit. */
-  patienceUs = { data: Number.POSITIVE_INFINITY, probe: Number.POSITIVE_INFINITY };
+  timeouts: Timeouts = {};
+  heardUs: Micros = 0;
+  isPutOff = false;
+  isClosed = false;
   readableBytes = 0;
   hasPeerEnded = false;
   private peer: Socket = this;
@@ -73,11 +73,9 @@ export class Socket implements Stream {
   private readonly unacknowledged: Extract<Segment, { kind: 'data' }>[] = [];
   private sent = 0;
   private unreadByPeer = 0;
-  private progressUs: Micros = 0;
-  private isTimerSet = false;
+  private readonly retransmission: Retransmission;
   private watchesWindow = false;
-  /** Whether a listener with a full backlog has ignored its request. */
-  private isPutOff = false;
+  private lastProbe: 'keep-alive' | 'window-probe' = 'keep-alive';
   /** Segments that overtook an earlier one. */
   private readonly early = new Map<number, Payload>();
   private received = 0;
@@ -85,12 +83,12 @@ export class Socket implements Stream {
   private hasEnded = false;
   private hasSentEnd = false;
   private refusesData = false;
-  private isClosed = false;
   private keepsAlive: { happen(): void } | undefined;
 
   constructor(private readonly place: SocketPlace) {
     this.local = place.local;
     this.remote = place.remote;
+    this.retransmission = place.retransmissionOf(this);
   }
 
   /** @param admit hands `peer` to the listener once the connection request has arrived */
@@ -135,6 +133,30 @@ export class Socket implements Stream {
 
   get isWritable(): boolean {
     return this.error !== undefined || this.hasEnded || this.room > 0;
+  }
+
+  get pending(): Sender['pending'] {
+    const last = this.unacknowledged[this.unacknowledged.length - 1];
+    if (!last || this.place.power() !== 'on') return undefined;
+    return this.isConnecting ? 'open' : last.payload === 'probe' ? this.lastProbe : 'data';
+  }
+
+  get isAwaited(): boolean {
+    const { peer, place } = this;
+    // A full backlog is the listener's own doing.
+    if (!this.pending || (this.isConnecting && this.isPutOff) || !place.isReachable()) return false;
+    const isPeerGone = peer.isClosed || peer.error !== undefined || peer.place.power() !== 'on';
+    // Its own program waits for the answer, which may be a reset. Otherwise the peer's waits for the data.
+    if (isPeerGone || this.isConnecting) return !this.isClosed && peer.place.isReachable();
+    return peer.received < this.sent;
+  }
+
+  resend(): void {
+    for (const segment of this.unacknowledged) this.transmit(segment);
+  }
+
+  timeOut(): void {
+    this.fail('ETIMEDOUT');
   }
 
   read(most: number): Uint8Array | undefined {
@@ -189,8 +211,9 @@ export class Socket implements Stream {
     const timer = {
       happen: () => {
         if (this.keepsAlive !== timer || this.isClosed || this.error) return;
-        if (this.unacknowledged.length === 0) this.send('probe');
-        world.at(world.nowUs + everyUs, timer);
+        const leftUs = this.retransmission.untilProbeUs(everyUs);
+        if (leftUs <= 0) this.probe('keep-alive');
+        world.at(world.nowUs + (leftUs > 0 ? leftUs : everyUs), timer);
       },
     };
     this.keepsAlive = timer;
@@ -257,16 +280,23 @@ export class Socket implements Stream {
     this.isClosed = true;
     this.refuseData();
     this.owner = NOBODY;
+    this.retransmission.onClose();
     this.onClose();
+  }
+
+  private probe(kind: Socket['lastProbe']): void {
+    if (this.unacknowledged.length > 0) return;
+    this.lastProbe = kind;
+    this.send('probe');
   }
 
   private send(payload: Payload): void {
     if (this.error) return;
     this.hasSentEnd ||= payload === 'end';
     const segment = { kind: 'data', number: this.sent++, payload } as const;
-    if (this.unacknowledged.push(segment) === 1) this.progressUs = this.place.world.nowUs;
+    const isFirst = this.unacknowledged.push(segment) === 1;
     this.transmit(segment, typeof payload === 'string' ? undefined : payload);
-    if (!this.isTimerSet) this.retransmitAfter(RETRANSMIT_US.first);
+    this.retransmission.onSend(isFirst);
   }
 
   private transmit(segment: Segment, bytes?: Uint8Array): void {
@@ -280,34 +310,16 @@ export class Socket implements Stream {
     this.watchesWindow = this.room === 0 && !this.error && !this.isClosed && this.place.power() === 'on';
     if (!this.watchesWindow) return;
     const happen = () => {
-      if (this.room === 0 && this.unacknowledged.length === 0) this.send('probe');
+      if (this.room === 0) this.probe('window-probe');
       this.watchWindow();
     };
-    world.at(world.nowUs + RETRANSMIT_US.most, { happen });
-  }
-
-  private retransmitAfter(waitUs: Micros): void {
-    const { world } = this.place;
-    this.isTimerSet = true;
-    const happen = () => {
-      this.isTimerSet = false;
-      if (this.unacknowledged.length === 0 || this.place.power() !== 'on') return;
-      const stalledUs = world.nowUs - this.progressUs;
-      const ownUs = this.patienceUs[this.unacknowledged.at(-1)?.payload === 'probe' ? 'probe' : 'data'];
-      const usualUs = this.isConnecting && this.isPutOff ? PUT_OFF_US : this.place.patienceUs;
-      if (stalledUs < waitUs) this.retransmitAfter(RETRANSMIT_US.first);
-      else if (stalledUs > Math.min(ownUs, usualUs)) this.fail('ETIMEDOUT');
-      else {
-        for (const segment of this.unacknowledged) this.transmit(segment);
-        this.retransmitAfter(Math.min(2 * waitUs, RETRANSMIT_US.most));
-      }
-    };
-    world.at(world.nowUs + waitUs, { happen });
+    world.at(world.nowUs + WINDOW_PROBE_US, { happen });
   }
 
   private receive(segment: Segment): void {
     const power = this.place.power();
     if (power === 'off') return;
+    this.heardUs = this.place.world.nowUs;
     if (segment.kind === 'reset') this.fail(this.isConnecting ? 'ECONNREFUSED' : 'ECONNRESET');
     else if (power === 'forgot' || this.error) this.refuse();
     else if (segment.kind === 'ack') this.acknowledged(segment.next);
@@ -318,10 +330,10 @@ export class Socket implements Stream {
     const count = next - (this.unacknowledged[0]?.number ?? next);
     if (count <= 0) return;
     this.unacknowledged.splice(0, count);
-    this.progressUs = this.place.world.nowUs;
-    if (!this.isConnecting) return;
+    const { isConnecting } = this;
     this.isConnecting = false;
-    this.owner.wake();
+    this.retransmission.onProgress();
+    if (isConnecting) this.owner.wake();
   }
 
   private take(number: number, payload: Payload): void {
@@ -362,6 +374,7 @@ export class Socket implements Stream {
     this.error = errorWithoutStack(code);
     this.isConnecting = false;
     this.unacknowledged.length = 0;
+    this.retransmission.onProgress();
     this.owner.wake();
   }
 }

@@ -8,10 +8,13 @@ import { SystemError } from '../../../core/ports/system-error.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
 import type { OnArrival } from '../wiretap.js';
 import type { World } from '../world.js';
+import { FormerRetransmission, PATIENCES_US } from './former-retransmission.js';
 import { CLIENTS, type Datagram, FIRST_FREE_PORT, Host } from './host.js';
 import { Resets, Traffic } from './resets.js';
+import { LinuxRetransmission } from './retransmission.js';
 import { SharedLoopback } from './shared-loopback.js';
 import { Socket } from './socket.js';
+import type { Stalls } from './stalls.js';
 import { TwinRoutes } from './twin-routes.js';
 
 export const LOOPBACK = '127.0.0.1';
@@ -23,12 +26,6 @@ const DELAY_US = { loopback: [20, 50], clients: [300, 1000] } as const;
 
 /** The range of the mean delays of a companion's links. It is as near to the nodes as the clients are. */
 const COMPANION_DELAY_US = [500, 700] as const;
-
-/**
- * How long a connection survives a stall: each connection draws one of these. Linux waits 15 minutes, but firewalls,
- * proxies and keep-alives end connections much sooner.
- */
-const PATIENCES_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
 
 /** A connection that a Linux program opens. Its own kernel has chosen the addresses. */
 export interface Route {
@@ -66,6 +63,8 @@ export class Tcp {
     private readonly nodes: readonly NodeId[],
     private readonly random: Random,
     private readonly onSend: (link: Link, bytes: Uint8Array) => void,
+    /** Undefined for a run without the option `linuxTcp`. */
+    private readonly stalls: Stalls | undefined,
     private readonly fixedAddresses?: ReadonlyMap<string, string>,
   ) {
     this.resets = new Resets(world);
@@ -195,7 +194,9 @@ export class Tcp {
 
   private socket(host: Host, { to: other, near, far }: Route, connection: Connection, isOpener: boolean): Socket {
     const { delayUs, traffic } = connection;
-    const { world } = this;
+    const { world, stalls } = this;
+    // Drawn in any case, so that a seed keeps the delays that follow.
+    const patienceUs = this.random.pick(PATIENCES_US);
     const { outages } = host;
     const link = this.network.link(host.name, other.name);
     return new Socket({
@@ -203,7 +204,11 @@ export class Tcp {
       local: near,
       remote: far,
       farMachine: other.machine,
-      patienceUs: this.random.pick(PATIENCES_US),
+      retransmissionOf: (sender) =>
+        stalls
+          ? new LinuxRetransmission(world, sender, stalls.observerOf({ from: host.name, to: other.name }))
+          : new FormerRetransmission(world, sender, patienceUs),
+      isReachable: () => other.hasPower && !link?.isSilent,
       transmit: (segment, received, arrive, bytes) => {
         const onArrival = world.wiretap?.(
           { from: host.machine, to: other.machine, link },

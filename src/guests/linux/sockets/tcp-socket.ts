@@ -385,8 +385,11 @@ export class TcpSocket extends IpSocket {
       keepIntervalS = OPTIONS.keepIntervalS.usual,
       keepCount = OPTIONS.keepCount.usual,
     } = values;
-    const data = values.userTimeoutMs ? 1000 * values.userTimeoutMs : Number.POSITIVE_INFINITY;
-    stream.patienceUs = { data, probe: Math.min(data, 1e6 * keepIntervalS * keepCount) };
+    stream.timeouts = {
+      userUs: values.userTimeoutMs ? 1000 * values.userTimeoutMs : undefined,
+      connectTries: values.connectTries,
+      probes: { everyUs: 1e6 * keepIntervalS, count: keepCount },
+    };
     stream.keepAlive(this.isRemote && values.keepsAlive ? 1e6 * keepIdleS : undefined);
   }
 }

@@ -75,21 +75,31 @@ it('bytes arrive once and in order on a bad network, and a half can end alone', 
     expect(heard).toEqual({ n2: [...words, 'end'], n1: ['bye', 'end'] });
   }));
 
-it('a cut stalls a connection, which then goes on or has timed out', async () => {
-  const ends = new Set<string>();
-  for (let seed = 1; seed <= 12; seed++) {
-    await connected(seed, async ({ cluster, stream, heard }) => {
-      for (const link of faultsOf(cluster)) link.faults.cuts++;
-      stream.write(Buffer.from('late'));
-      await cluster.wait(10_000);
-      expect(heard.n2).toEqual([]);
-      for (const link of faultsOf(cluster)) link.faults.cuts--;
-      await cluster.wait(4000);
-      ends.add([...heard.n1, ...heard.n2].join());
-    });
-  }
-  expect([...ends].sort()).toEqual(['ETIMEDOUT', 'late']);
-});
+it.each([
+  [900, 'ETIMEDOUT'],
+  [800, 'late'],
+])('a cut of %i s stalls a connection, which ends with %s', (cutS, end) =>
+  connected(1, async ({ cluster, stream, heard }) => {
+    for (const link of faultsOf(cluster)) link.faults.cuts++;
+    stream.write(Buffer.from('late'));
+    await cluster.wait(1000 * cutS);
+    expect(heard).toEqual({ n1: [], n2: [] });
+    for (const link of faultsOf(cluster)) link.faults.cuts--;
+    await cluster.wait(120_000);
+    expect([...heard.n1, ...heard.n2]).toEqual([end]);
+  }),
+);
+
+it('a lost keep-alive probe does not hold up later data', () =>
+  connected(1, async ({ cluster, stream, heard }) => {
+    stream.keepAlive(1e6);
+    for (const link of faultsOf(cluster)) link.faults.cuts++;
+    await cluster.wait(2000);
+    for (const link of faultsOf(cluster)) link.faults.cuts--;
+    stream.write(Buffer.from('prompt'));
+    await cluster.wait(50);
+    expect(heard.n2).toEqual(['prompt']);
+  }));
 
 it('a kill closes a connection', () =>
   connected(1, async ({ cluster, heard }) => {

@@ -1,0 +1,91 @@
+import { type Micros, usFromMs } from '../../../core/kernel/units.js';
+import type { Fault, Link } from '../../../core/ports/faults.js';
+import type { Hit } from '../../../core/ports/probe.js';
+import { type ActiveFault, addTo } from '../../active-fault.js';
+import type { World } from '../world.js';
+import type { Sender, StallObserver } from './retransmission.js';
+
+/** The time for a retransmission to be acknowledged. Only after it is a connection known to wait on. */
+const ROUND_TRIP_US = 50_000;
+
+/** Learns that a connection is silent until then, although its links work. Without a link: that none is any more. */
+export type OnTcpWait = (untilUs: Micros, link?: Link) => void;
+
+interface BreakingCut {
+  readonly links: readonly Link[];
+  readonly afterUs: Micros;
+  /** The first break of each direction. */
+  readonly hits: Map<string, Hit>;
+}
+
+/** Knows the connections that back off. It tells how long they outlast a fault, and breaks them early if a cut says so. */
+export class Stalls {
+  private readonly waiting = new Map<Sender, { readonly dueUs: Micros; readonly link: Link }>();
+  private readonly cuts: BreakingCut[] = [];
+  private toldUs: Micros = 0;
+  private isReviewDue = false;
+
+  constructor(
+    private readonly world: World,
+    private readonly onWait: OnTcpWait = () => {},
+  ) {}
+
+  /** For a socket that sends over this link. */
+  observerOf(link: Link): StallObserver {
+    return {
+      breaks: (stalledUs) => this.breaks(link, stalledUs),
+      onBackoff: (sender, dueUs) => {
+        if (dueUs === undefined) this.waiting.delete(sender);
+        else this.waiting.set(sender, { dueUs, link });
+        this.reviewSoon();
+      },
+    };
+  }
+
+  /** Adds the early breaks of a fault that has just begun, and reports what still waits after its heal. */
+  during(fault: Fault, active: ActiveFault): ActiveFault {
+    const hits = new Map<string, Hit>();
+    const remove =
+      fault.kind === 'cut' && fault.breaksAfterMs !== undefined
+        ? addTo(this.cuts, { links: fault.links, afterUs: usFromMs(fault.breaksAfterMs), hits })
+        : undefined;
+    this.review();
+    return {
+      confirm: () => active.confirm(),
+      undo: async (onJoining) => {
+        remove?.();
+        const probe = await active.undo(onJoining);
+        this.review();
+        return hits.size > 0 ? { ...probe, hits: [...hits.values()] } : probe;
+      },
+    };
+  }
+
+  private breaks({ from, to }: Link, stalledUs: Micros): boolean {
+    const isBetween = (link: Link) => (link.from === from && link.to === to) || (link.from === to && link.to === from);
+    const cut = this.cuts.find(({ links, afterUs }) => stalledUs >= afterUs && links.some(isBetween));
+    const text = `a connection from ${from} to ${to} times out early`;
+    if (cut && !cut.hits.has(text)) cut.hits.set(text, { timeUs: this.world.nowUs, text });
+    return cut !== undefined;
+  }
+
+  private reviewSoon(): void {
+    if (this.isReviewDue) return;
+    this.isReviewDue = true;
+    const happen = (): void => {
+      this.isReviewDue = false;
+      this.review();
+    };
+    this.world.at(this.world.nowUs + ROUND_TRIP_US, { happen });
+  }
+
+  private review(): void {
+    const { nowUs } = this.world;
+    let last: { readonly dueUs: Micros; readonly link: Link } | undefined;
+    for (const [sender, wait] of this.waiting) if (wait.dueUs > (last?.dueUs ?? 0) && sender.isAwaited) last = wait;
+    const untilUs = last ? last.dueUs + ROUND_TRIP_US : nowUs;
+    if (untilUs === Math.max(this.toldUs, nowUs)) return;
+    this.toldUs = untilUs;
+    this.onWait(untilUs, last?.link);
+  }
+}

@@ -1,0 +1,31 @@
+import { RTO_US } from '../../backends/sim/streams/retransmission.js';
+import type { OnTcpWait } from '../../backends/sim/streams/stalls.js';
+import { showTime } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { RunContext } from '../run-context.js';
+
+const POLL_US = 50_000;
+
+/** Records in the history how long TCP keeps connections silent, so that the checks of liveness know. */
+export function recordingTcpWaits(run: RunContext): OnTcpWait {
+  return (tcpWaitsUntilUs, link) => {
+    const text = link
+      ? `TCP has backed off: a connection from ${link.from} to ${link.to} stays silent until ${showTime(tcpWaitsUntilUs)}`
+      : 'no connection waits for TCP any more';
+    run.recorder.record({ kind: 'note', timeUs: run.cluster?.clock.nowUs() ?? 0, text, tcpWaitsUntilUs });
+  };
+}
+
+/**
+ * Resolves when the connections that faults have stalled have sent again. Undefined if none waits, because even an idle
+ * `await` can change a seed's events.
+ */
+export function untilTcpResumes({ liveness: { health } }: RunContext, clock: Clock): Promise<void> | undefined {
+  // Under a loss that is never healed, some connection may always wait.
+  const latestUs = clock.nowUs() + RTO_US.most + POLL_US;
+  const waits = (): boolean => clock.nowUs() < Math.min(health.tcpWaitsUntilUs, latestUs);
+  const wait = async (): Promise<void> => {
+    while (waits()) await sleep(clock, POLL_US);
+  };
+  return waits() ? wait() : undefined;
+}
