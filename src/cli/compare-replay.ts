@@ -11,6 +11,9 @@ import { firstDifference } from '../run/record/first-difference.js';
 import type { LoadedReplay } from './load-replay.js';
 import type { Session } from './session.js';
 
+export const NOT_THE_PACKED =
+  'That is not the violation that was packed. A file that the archive lacks may be its cause, so confirm it in the project.';
+
 /** Says whether a replay had the events of the stored run, and if not, where and why they differ. */
 export async function compareReplay(
   loaded: LoadedReplay,

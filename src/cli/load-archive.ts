@@ -9,7 +9,12 @@ import type { Session } from './session.js';
  *
  * @throws AssayError `bad-argument` without that consent; and as `openArchive` does
  */
-export async function loadArchive(file: string, isTrusted: boolean, session: Session): Promise<OpenedArchive> {
+export async function loadArchive(
+  file: string,
+  isTrusted: boolean,
+  session: Session,
+  digest?: string,
+): Promise<OpenedArchive> {
   if (!isFile(file))
     throw new AssayError('not-found', `there is no archive ${file}`, '`assay replay RUN --pack FILE` writes one.');
   const manifest = await readManifest(file);
@@ -22,5 +27,5 @@ export async function loadArchive(file: string, isTrusted: boolean, session: Ses
     );
   }
   session.note(`Opening ${file}: ${what}`);
-  return await openArchive(file, manifest);
+  return await openArchive(file, manifest, digest);
 }

@@ -70,24 +70,24 @@ export async function loadReplay(
   return { kind: 'run', ...loaded, earlier, folder };
 }
 
-async function enterArchive(file: string, session: Session, command: Command): Promise<OpenedArchive> {
+async function enterArchive(file: string, session: Session, command: Command, digest?: string): Promise<OpenedArchive> {
   if (hasSystemOptions(command)) {
     const wayOut = `To try another build, replay its run in your project: tar -xf ${quote(file)} run && npx --no assay replay ./run`;
     throw new AssayError('bad-argument', 'an archive has its own programs, and takes no options of the system', wayOut);
   }
   const { loadArchive } = await import('./load-archive.js');
-  const archive = await loadArchive(file, command.getOptionValue('trust') === true, session);
+  const archive = await loadArchive(file, command.getOptionValue('trust') === true, session, digest);
   session.folder = process.cwd();
   return archive;
 }
 
 /** A run that was played from an archive needs that again, and so the user's consent. */
 async function archiveOf(
-  { archive }: Pick<RunRecord, 'archive'>,
+  { archive, archiveDigest }: Pick<RunRecord, 'archive' | 'archiveDigest'>,
   session: Session,
   command: Command,
 ): Promise<OpenedArchive | undefined> {
-  if (archive !== undefined) return await enterArchive(archive, session, command);
+  if (archive !== undefined) return await enterArchive(archive, session, command, archiveDigest);
   if (command.getOptionValue('trust')) session.noteUnused('--trust', 'this is no archive');
   return undefined;
 }

@@ -15,7 +15,7 @@ import type { ScheduledRun } from '../results/store/schedule-file.js';
 import { type Failure, nameOf } from '../results/verdict/failure.js';
 import type { Course } from '../run/record/course.js';
 import { quote } from '../run/record/replay-command.js';
-import { isChanged } from './compare-replay.js';
+import { isChanged, NOT_THE_PACKED } from './compare-replay.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import type { LoadedReplay } from './load-replay.js';
 import { printRun } from './output/print-run.js';
@@ -122,8 +122,12 @@ async function tryNearby(
       },
     }),
   );
-  for (const [name, { replay }] of others)
-    session.print(pc.yellow(`With slightly other timing, there is another violation, ${name}: ${replay}`));
+  for (const [name, { replay, archive }] of others)
+    session.print(
+      pc.yellow(
+        `With slightly other timing, there is another violation, ${name}: ${replay}${archive ? ` --trust\n${NOT_THE_PACKED}` : ''}`,
+      ),
+    );
   const found = made.find(({ outcome }) => outcome === 'failed')?.record;
   if (found) {
     session.print(pc.red(`\nWith slightly other timing (try ${made.length} of ${tries}), the failure is still there:`));

@@ -26,7 +26,7 @@ export async function performPack(
   catalogue: Catalogue,
   session: Session,
 ): Promise<void> {
-  const { record, project, files } = await withProgress(session, (signal, view) => {
+  const { record, project, files, variables } = await withProgress(session, (signal, view) => {
     view.show(`packing ${file}`);
     return packRun(optionsToRepeat(played), file, { catalogue, signal, repeats: played.cutOff });
   });
@@ -37,6 +37,13 @@ export async function performPack(
     const size = showSize(group.reduce((sum, { bytes }) => sum + bytes, 0));
     session.print(`${size.padStart(11)}  ${name}${group.length > 1 ? ` (${count(group.length, 'file')})` : ''}`);
   }
+  if (variables.length > 0) session.print(`It has the values of the images' own variables: ${variables.join(', ')}`);
+  if (record.facts.program?.includes('in lock-step'))
+    session.print(
+      pc.yellow(
+        'Assay does not see which files a node in lock-step opens. The other machine needs those that are not listed.',
+      ),
+    );
   if (record.streamHash !== played.streamHash)
     session.print(pc.yellow(`The run in the archive had other events than this replay, and is ${record.verdict}.`));
   session.print(`On another machine: npx --no assay replay ${quote(posix.basename(file))} --trust`);
@@ -44,7 +51,7 @@ export async function performPack(
 
 function groupOf({ part, path }: PackedFile, project: string): string {
   if (part === PARTS.run) return "the run's options and history";
-  if (part !== PARTS.machine) return `the image ${posix.basename(part).slice(0, 12)}`;
   const shown = INSTALLED.exec(path)?.[0] ?? path;
+  if (part !== PARTS.machine) return `image ${posix.basename(part).slice(0, 12)}: ${shown}`;
   return isWithin(project, shown) ? `./${posix.relative(project, shown)}` : shown;
 }

@@ -29,13 +29,20 @@ test "$(cat ../beside/word)" = there
 test "$(ls -l private | cut -d ' ' -f 5)" = 14
 $(printf 'own-%s' tool)
 for part in $(echo "$PWD:$PATH" | tr '/:' '  '); do test -e "$part" || :; done
+test "$(command -v "\${TOOL:-cksum}")" = /assay/home/work/project/first/cksum
+test "$($(printf 'un%s' ame))" = shadow
+test "$(ls -U /usr/bin)" = "$(ls /usr/bin)"
 cd /assay/data
+touch b c a
+test "$(ls -U | tr -d '\\n')" = cba
 exec "$OLDPWD/keeper" "$(cat "$OLDPWD/end")"
 `;
 
 const FILES: Readonly<Record<string, string>> = {
   'start.sh': START,
   marker: '',
+  'first/cksum': '#!/bin/sh\n',
+  'second/bin/uname': '#!/bin/sh\necho shadow',
   end: 'segv',
   port: '8080',
   private: 'private-secret',
@@ -61,7 +68,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
   ];
   const archive = join(top, 'out/new/bug.tar.gz');
   const pathOf = (project: string, more = '') => ({
-    PATH: `${more}${process.env.PATH}:${dirname(project)}/tools:${dirname(project)}/beside/path-secret`,
+    PATH: `${more}${project}/first:${project}/second/bin:${process.env.PATH}:${dirname(project)}/tools:${dirname(project)}/beside/path-secret`,
   });
   let id: string;
   let packing: Awaited<ReturnType<typeof assay>>;
@@ -104,6 +111,8 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     expect(stdout).toMatch(/SIGSEGV.*to the byte\./s);
     expect(exitCode).toBe(1);
     expect((await quickAssay(home, ['debug', 'latest'])).stderr).toContain('add --trust');
+    for (const command of ['shrink', 'prove-fix'])
+      expect((await quickAssay(home, [command, 'latest'])).stderr).toContain('played from an archive');
   });
 
   inTurn(it)("is debugged from its archive, with the outputs in the user's folder", async () => {
@@ -162,6 +171,7 @@ describe('an archive', () => {
     ['leads out of its folder', { workingFolder: '/link' }, [link]],
     ['is a link', {}, [{ name: 'hard', type: 'link', linkname: victim }]],
     ['that it states', {}, [{ name: 'one' }, { name: 'two' }]],
+    ['no valid size', {}, [{ name: 'less', type: 'directory', pax: { size: '-9' } } as Headers]],
     ['the limit is 4096.0 MiB', { bytes: 2 ** 33 }, []],
     ['has programs for s390', { architecture: 's390' }, []],
     ['Upgrade Assay', { format: 2 }, []],
@@ -176,6 +186,18 @@ describe('an archive', () => {
     writeFileSync(join(folder, 'cut.tgz'), (await archiveOf({}, [])).subarray(0, end));
     const { exitCode, stderr } = await quickAssay(folder, ['replay', 'cut.tgz', '--trust']);
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('cut.tgz is no intact archive')]);
+  });
+
+  inTurn(it)('has a node in JavaScript with its modules', async () => {
+    const project = join(folder, 'project');
+    cpSync('test/nodes/javascript', project, { recursive: true });
+    await assay(
+      project,
+      'run maelstrom --bin ./lin-kv.mjs --backend sim --nemesis none --time-limit 1s --rate 20 --seed 1'.split(' '),
+    );
+    await assay(project, ['replay', 'latest', '--pack', '../script.tgz']);
+    renameSync(project, `${project}-gone`);
+    expect((await assay(folder, ['replay', 'script.tgz', '--trust'])).stdout).toContain('to the byte.');
   });
 
   inTurn(it)('is written for a valid schedule of a built-in system, but over no other file', async () => {

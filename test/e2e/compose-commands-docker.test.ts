@@ -1,5 +1,15 @@
-import { appendFileSync, chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { execaSync } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
@@ -46,6 +56,20 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     expect(execaSync('grep', ['-rl', 'open-sesame', 'results'], { cwd: folder, reject: false }).exitCode).toBe(1);
     expect(readdirSync(join(folder, 'data'))).toEqual(['mine']);
   });
+
+  inTurn(it)(
+    'packs such a run with the files of its images, so that it replays without the project and the engine',
+    async () => {
+      const [folder, home, shell] = [project(), temporaryFolder(), { PASSWORD: 'open-sesame' }];
+      await run(folder, KILL, shell);
+      const packing = await assay(folder, ['replay', 'latest', '--pack', join(home, 'run.tgz')], shell);
+      expect(packing.stdout).toMatch(/image \w+: \/bin\/sh\n/);
+      expect(gunzipSync(readFileSync(join(home, 'run.tgz'))).includes(shell.PASSWORD)).toBe(false);
+      for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+      const variables = { ...shell, DOCKER_HOST: `unix://${home}/none` };
+      expect((await assay(home, ['replay', 'run.tgz', '--trust'], variables)).stdout).toContain('to the byte.');
+    },
+  );
 
   inTurn(it)('runs them in Docker too', async () => {
     const folder = project();

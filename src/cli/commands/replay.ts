@@ -11,7 +11,7 @@ import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js
 import { Course } from '../../run/record/course.js';
 import { systemWords } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
-import { compareReplay, mayDifferByMachine } from '../compare-replay.js';
+import { compareReplay, mayDifferByMachine, NOT_THE_PACKED } from '../compare-replay.js';
 import { knownFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
@@ -119,8 +119,7 @@ async function replayedOften(
     await performReplays(options, { failure, times }, { catalogue, store, session });
     return true;
   }
-  if (flags.times && !(failure && options.schedule))
-    session.noteUnused('--times', failure ? 'the seed gives the same run each time' : 'the run had no violation');
+  if (flags.times && !failure) session.noteUnused('--times', 'the run had no violation');
   return false;
 }
 
@@ -143,9 +142,13 @@ async function replayOnce(
   let shown = again;
   const isLost =
     failure && !again.error && (options.schedule ? !showsFailure(again, failure) : again.verdict !== 'invalid');
+  const isElsewhere = isLost && (await mayDifferByMachine(loaded, again));
+  if ((flags.times ?? 1) > 1 && failure && !options.schedule && !isElsewhere)
+    session.noteUnused('--times', 'the seed gives the same run each time');
+  if (again.archive && again.verdict === 'invalid' && !(failure && showsFailure(again, failure)))
+    session.print(NOT_THE_PACKED);
   if (isLost && replayable) {
     // A plain replay of a changed program asks about that very run, and scripts rely on its exit code.
-    const isElsewhere = await mayDifferByMachine(loaded, again);
     const { times = isElsewhere || loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
     const tries = again.verdict === 'invalid' || !(options.schedule || isElsewhere) ? 0 : times - 1;
     const { examineLostFailure } = await import('../lost-failure.js');

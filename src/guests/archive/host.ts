@@ -29,8 +29,8 @@ export interface HostObserver {
 
 export const host: {
   observer?: HostObserver;
-  /** The file of the opened archive. */
-  archiveFile?: string;
+  /** What a run's record says of the opened archive. */
+  opened?: { readonly archive: string; readonly archiveDigest: string };
 } = {};
 
 const asking = new AsyncLocalStorage<true>();

@@ -74,7 +74,7 @@ async function lookFor(wanted: Wanted): Promise<Found> {
   const { system, image, program } = wanted;
   const build = await workingSupervisor();
   const source = await askHost(`an image of ${system}`, [image, program], () => sourceOf(wanted));
-  if (!('digest' in source)) return { root: machineRoot(build, source) };
+  if (!('digest' in source)) return { root: machineRoot(build, image, source) };
   const images = archived('images');
   if (images) return { root: rootOf(build, { ...source, root: join(images, source.digest) }) };
   host.observer?.onImage?.(source.root, source.digest);

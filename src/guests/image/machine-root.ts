@@ -19,7 +19,7 @@ import { type Root, realPath } from './root.js';
 const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** What this machine has in place of an image. */
-export interface StandIn extends Required<Pick<Root, 'mounted' | 'files'>> {
+export interface StandIn extends Required<Pick<Root, 'mounted'>> {
   /** The first word of the server's command line, and the file that it means. */
   readonly name: string;
   readonly file: string;
@@ -52,15 +52,15 @@ export async function standInFor(image: ServerImage, name: string, description: 
   if (missing !== undefined) return `this machine lacks the package ${missing}`;
   const hash = createHash('sha256').update(description);
   if (brought === undefined) hash.update(readFileSync(file));
-  return { name, file, isBrought: brought !== undefined, mounted, files, hash: hash.digest('hex') };
+  return { name, file, isBrought: brought !== undefined, mounted, hash: hash.digest('hex') };
 }
 
-export function machineRoot(build: Build, { name, file, isBrought, mounted, files, hash }: StandIn): Root {
+export function machineRoot(build: Build, image: ServerImage, { name, file, isBrought, mounted, hash }: StandIn): Root {
   return {
     name: isBrought ? name : file,
     folder: undefined,
     mounted,
-    files,
+    files: ('files' in image && image.files) || {},
     entrypoint: [],
     command: [],
     user: '',

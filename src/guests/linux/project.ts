@@ -25,7 +25,10 @@ export function isWithin(folder: string, path: string): boolean {
 export function withFolderMoved(text: string, from: string | undefined, to: string): string {
   if (from === undefined || !text.includes(from)) return text;
   const literal = from.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  return text.replace(new RegExp(`(?<=^|^-\\w|[\\s=:,;"'@]|file://)${literal}(?=$|[/:,;"'])`, 'g'), () => to);
+  const paths = new RegExp(`(?<=^|^-\\w|[\\s=:,;"'@]|file://)${literal}(?=$|[:,;"']|/([^/:,;"'*]*))`, 'g');
+  // With a project at /app, `--prefix=/app/v1` may be no file's path.
+  const exists = (name: string): boolean => existsSync(onThisMachine(join(from, name)));
+  return text.replace(paths, (_, name = '') => (exists(name) || exists(name.replace(/\s.*/s, '')) ? to : from));
 }
 
 /** The symbolic links above {@link PINNED_PROJECT}, with their targets. */

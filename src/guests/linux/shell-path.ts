@@ -8,8 +8,11 @@ import { isFile, isFolder, readPart, statOf } from '../../core/reading/files.js'
 
 const USUAL = ['/usr/local/bin', '/usr/bin', '/bin', '/usr/local/sbin', '/usr/sbin', '/sbin'];
 
-/** The user's other folders come last, for a command whose name is computed. They are links, always this many or more. */
-const SPARE = { folder: '/assay/path', count: 16 } as const;
+/**
+ * The user's other folders become links, for a command whose name is computed. `PATH` is padded to this many before and
+ * after the usual folders, so that its length is fixed.
+ */
+const SPARE = { before: 12, after: 6 } as const;
 
 const MOST_SCRIPT_BYTES = 2 ** 16;
 
@@ -24,18 +27,25 @@ const known = new Map<string, ShellPath>();
 
 /**
  * @param words the script, its arguments, and the values of its variables
- * @param users the folders of the user's `PATH`
+ * @param users the folders of the user's `PATH`, with /usr/bin among them
  */
 export function shellPath(words: readonly string[], users: readonly string[]): ShellPath {
   return getOrAdd(known, JSON.stringify([words, users, words.map((word) => statOf(word)?.mtimeMs)]), () => {
     const needed = new Set(commandsIn(words, users).map(dirname));
-    const own = users.filter((folder) => !USUAL.includes(folder) && isFolder(folder));
-    const others = own.filter((folder) => !needed.has(folder));
-    const spare = Array.from({ length: Math.max(SPARE.count, others.length) }, (_, at) => `${SPARE.folder}/${at}`);
-    return {
-      path: [...new Set([...users.filter((each) => needed.has(each)), ...USUAL, ...spare])].join(':'),
-      links: Object.fromEntries(others.map((folder, at) => [spare[at], folder])),
+    const links: Record<string, string> = {};
+    const side = (name: keyof typeof SPARE, folders: readonly string[]): string[] => {
+      const others = folders.filter((folder) => !needed.has(folder) && !USUAL.includes(folder) && isFolder(folder));
+      const spare = Array.from({ length: Math.max(SPARE[name], others.length) }, (_, at) => `/assay/path/${name}${at}`);
+      for (const [at, folder] of others.entries()) {
+        // A virtual environment's python looks for its settings above `bin`.
+        if (basename(folder) === 'bin') links[`${spare[at]}`] = dirname(folder);
+        else links[`${spare[at]}/bin`] = folder;
+      }
+      return [...folders.filter((folder) => needed.has(folder)), ...spare.map((folder) => `${folder}/bin`)];
     };
+    const usualAt = users.findIndex((folder) => folder === '/usr/bin' || folder === '/bin');
+    const path = [...side('before', users.slice(0, usualAt)), ...USUAL, ...side('after', users.slice(usualAt))];
+    return { path: [...new Set(path)].join(':'), links };
   });
 }
 
@@ -44,7 +54,7 @@ function commandsIn(words: readonly string[], users: readonly string[]): string[
   const commands = new Map<string, string | undefined>();
   const files = new Set(words.filter((word) => word.startsWith('/') && isFile(word)));
   const scan = (text: string, folder: string): void => {
-    for (const word of new Set(text.match(/[\w.+@/-]+/g))) {
+    for (const word of new Set(text.match(/[\w./][\w.+@/-]*/g))) {
       // In `$HERE/bin/server`, the variable most likely holds the script's folder.
       const paths = [resolve(folder, word), join(folder, word.replace(/^\w*\//, ''))];
       const command = word.includes('/') ? undefined : getOrAdd(commands, word, () => findInPath(word, users));

@@ -317,6 +317,7 @@ export const runRecordSchema = z.object({
   workingFolder: z.string().optional(),
   /** The file of the archive whose programs the run has played. */
   archive: z.string().optional(),
+  archiveDigest: z.string().optional(),
   /** ISO time of the start. */
   startedAt: z.string(),
   finished: z.boolean(),

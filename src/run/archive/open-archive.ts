@@ -24,9 +24,10 @@ export interface OpenedArchive {
  * Unpacks an archive into the cache, and makes it stand in for this machine for the rest of the process. The working folder
  * becomes that of the archive. None of its code has run when this returns.
  *
+ * @param expected the digest that it had when a stored run was played from it
  * @throws AssayError `bad-file` if it is damaged or too large; `unsupported` if this machine cannot run its programs
  */
-export async function openArchive(file: string, manifest: Manifest): Promise<OpenedArchive> {
+export async function openArchive(file: string, manifest: Manifest, expected?: string): Promise<OpenedArchive> {
   const { architecture, bytes, project, workingFolder } = manifest;
   if (bytes > MOST.bytes)
     throw damaged(file, `it unpacks to ${showSize(bytes)}, and the limit is ${showSize(MOST.bytes)}`);
@@ -40,9 +41,18 @@ export async function openArchive(file: string, manifest: Manifest): Promise<Ope
   }
   // If Assay must start again in a container, it unpacks there.
   if (architecture !== undefined) await workingSupervisor();
-  const folder = await unpacked(file, manifest);
+  const hash = createHash('sha256');
+  await pipeline(createReadStream(file), hash);
+  const digest = hash.digest('hex').slice(0, 24);
+  if ((expected ?? digest) !== digest)
+    throw new AssayError(
+      'bad-file',
+      `${file} has been replaced since this run was played from it`,
+      'Replay that file itself.',
+    );
+  const folder = await unpacked(file, digest, manifest);
   process.env[OPENED_ARCHIVE] = folder;
-  host.archiveFile = realpathSync(file);
+  host.opened = { archive: realpathSync(file), archiveDigest: digest };
   process.chdir(onThisMachine(workingFolder));
   host.observer = {
     onUse(root, path, use) {
@@ -67,10 +77,7 @@ export async function openArchive(file: string, manifest: Manifest): Promise<Ope
 }
 
 /** It is kept as images are, so `assay clean` removes it. */
-async function unpacked(file: string, manifest: Manifest): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(file), hash);
-  const digest = hash.digest('hex').slice(0, 24);
+async function unpacked(file: string, digest: string, manifest: Manifest): Promise<string> {
   const fill = async (root: string) => {
     await unpackInto(root, file, manifest).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw damaged(file, error);
@@ -88,6 +95,7 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
   let [bytes, entries] = [0, 0];
   const plain = createGunzip();
   const unpacking = unpack(plain, root, ({ name, type, size = 0 }) => {
+    if (!Number.isSafeInteger(size) || size < 0) throw new Error(`its entry ${name} has no valid size`);
     if (entries++ > 0) bytes += size;
     if (bytes > manifest.bytes) throw new Error(`it holds more than the ${showSize(manifest.bytes)} that it states`);
     if (entries > MOST.entries + 1) throw new Error(`it has more than ${MOST.entries} entries`);

@@ -19,6 +19,8 @@ export interface Packed {
   readonly record: RunRecord;
   readonly project: string;
   readonly files: readonly PackedFile[];
+  /** The names of the variables that its images set. */
+  readonly variables: readonly string[];
 }
 
 interface Packing {

@@ -52,7 +52,8 @@ async function playAndPack({ options, repeats, plugins, scratch, draft }: Packin
     workingFolder: process.cwd(),
     answers,
   });
-  return { record, project, files };
+  const variables = new Set(Object.values(answers).flatMap((answer) => Object.keys(Object(answer).env ?? {})));
+  return { record, project, files, variables: [...variables] };
 }
 
 const reply: PackingReply = await playAndPack(workerData).catch((error: unknown) => {

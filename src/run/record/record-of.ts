@@ -31,7 +31,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     virtualTime: traits.virtualTime || undefined,
     revision: traits.virtualTime ? REVISION : undefined,
     workingFolder: nodeTraitsOf(system).program && process.cwd(),
-    archive: host.archiveFile,
+    ...host.opened,
     startedAt: startedAt.toISOString(),
     finished,
     durationUs,

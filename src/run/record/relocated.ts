@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { FRESH_DEFAULTS, switched } from '../plan/newer-defaults.js';
@@ -36,11 +37,21 @@ export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOpt
 /**
  * Adapts a stored run's options to the current folder. If an option names a file that is missing here, the file is
  * looked up in the folder from which the run was started.
+ *
+ * @throws AssayError `bad-argument` if that folder is an archive's, whose programs need the user's consent
  */
 export function relocated<Options extends RunOptions>(
   options: Options,
-  { workingFolder }: Pick<RunRecord, 'workingFolder'>,
+  { workingFolder, archive }: Pick<RunRecord, 'workingFolder' | 'archive'>,
 ): Options {
+  if (archive !== undefined) {
+    const wayOut = `Take its run into your project, and name ./run: tar -xf ${quote(archive)} run`;
+    throw new AssayError(
+      'bad-argument',
+      'this run was played from an archive, which only `replay` and `debug` open',
+      wayOut,
+    );
+  }
   if (workingFolder === undefined) return options;
   const moved = (path: string): string | undefined => {
     const there = resolve(workingFolder, path);
