@@ -63,7 +63,7 @@ export function withImaginaryServers(catalogue: Catalogue): Catalogue {
   const sim: Backend = {
     name: 'sim',
     traits: SIMULATED_TRAITS,
-    abilities: async () => ({ ...(await abilities()), pause: { able: true, ofThreads: true } }),
+    abilities: async () => ({ ...(await abilities()), pause: { able: true, ofThreads: true }, reset: { able: true } }),
     unavailable: async () => undefined,
     programHash: async () => 'imagined',
     start: () => Promise.reject(new Error('an imaginary server cannot start')),

@@ -52,11 +52,15 @@ export class Stalls {
     this.review();
     return {
       confirm: () => active.confirm(),
-      undo: async (onJoining) => {
+      // An `await` would change the events of seeds that stall no connection.
+      undo: (onJoining) => {
         remove?.();
-        const probe = await active.undo(onJoining);
-        this.review();
-        return hits.size > 0 ? { ...probe, hits: [...hits.values()] } : probe;
+        const undoing = active.undo(onJoining);
+        undoing.then(
+          () => this.review(),
+          () => {},
+        );
+        return hits.size > 0 ? undoing.then((probe) => ({ ...probe, hits: [...hits.values()] })) : undoing;
       },
     };
   }
