@@ -86,6 +86,7 @@ export class CommandPhases implements Phases {
       injector: this.testbed.injector,
       beforeFault: (fault) => this.load.beforeFault(fault),
       play: (stopped, period) => this.playFaults(stopped, period),
+      untilTcpResumes: () => untilTcpResumes(this.run, clock),
       onError: (error) => this.fail(error),
     });
   }
@@ -130,8 +131,6 @@ export class CommandPhases implements Phases {
 
     run.enter('heal');
     await Promise.all([testbed.restarts?.stop(), periods.end()]);
-    const resuming = untilTcpResumes(run, clock);
-    if (resuming) await resuming;
 
     run.enter('recovery');
     const wanted = drivers.hasStarted ? script.closing : [];

@@ -10,6 +10,8 @@ interface PeriodsContext {
   readonly beforeFault: (fault: Fault) => void;
   /** Injects and heals faults until the signal is aborted. It need not heal those that are in force then. */
   readonly play: (signal: AbortSignal, period: number) => Promise<void>;
+  /** Undefined if no connection waits. */
+  readonly untilTcpResumes: () => Promise<void> | undefined;
   readonly signal: AbortSignal;
   readonly onError: (error: unknown) => void;
 }
@@ -73,6 +75,8 @@ export class FaultPeriods {
       for (const fault of injector.faults) injector.heal(fault).catch(onError);
       await sleep(clock, POLL_US);
     } while (this.steps > 0 || injector.faults.length > 0);
+    const resuming = this.context.untilTcpResumes();
+    if (resuming) await resuming;
   }
 
   private counting<Result>(step: Promise<Result>): Promise<Result> {

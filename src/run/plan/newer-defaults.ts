@@ -1,4 +1,5 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { breaksEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
@@ -26,10 +27,19 @@ export function switched(names: readonly (keyof Switches)[], isOn: boolean): Swi
 /** The options with these defaults. What is turned off stays so, except in a schedule, where that is the default. */
 export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunOptions {
   const { schedule } = options;
+  const breaks =
+    schedule?.faults.some(({ fault }) => breaksEarly(fault)) ??
+    options.nemeses.some(({ name, options: own }) => name === 'partition' && 'breaks' in own);
+  if (breaks && options.linuxTcp === false && !options.usersPlugins?.some(({ name }) => name === 'partition'))
+    throw new AssayError(
+      'bad-option',
+      'a partition cannot break connections early while linux-tcp is turned off',
+      'Leave out one of them.',
+    );
   // The schedule may come from a run on real machines, which has no such option.
   const all = {
     ...(schedule?.shows?.checker === ASSERTIONS && { assertions: true }),
-    ...(schedule?.faults.some(({ fault }) => breaksEarly(fault)) && { linuxTcp: true }),
+    ...(schedule && breaks && { linuxTcp: true }),
     ...options,
   };
   for (const name of ['pacesFinalReads', ...FRESH_DEFAULTS] as const) {

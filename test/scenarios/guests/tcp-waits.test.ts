@@ -99,6 +99,7 @@ inTurn(it)('a server that stays silent after TCP has resumed is still blamed', a
 });
 
 it('a schedule from before keeps its connections that break by themselves', async () => {
+  // This seed draws a patience that is shorter than the cut.
   const { linuxTcp: _, ...stored } = cutFor(20, 0);
   expect(checkOf(await run(stored, { catalogue }), 'crashes')?.verdict).toBe('invalid');
 });

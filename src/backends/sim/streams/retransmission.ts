@@ -20,6 +20,8 @@ export interface Sender {
   readonly isClosed: boolean;
   /** Whether a listener with a full backlog has ignored its request. */
   readonly isPutOff: boolean;
+  /** Whether the peer has taken its request, and so must learn of a close. */
+  readonly isAccepted: boolean;
   /** When a segment last arrived. */
   readonly heardUs: Micros;
   /** Whether a program waits for its next retransmission, and no fault would stop that. */
@@ -93,9 +95,7 @@ export class LinuxRetransmission implements Retransmission {
   }
 
   onClose(): void {
-    // Nothing is left of a connection that is closed before it is made.
-    if (this.sender.pending === 'open') this.sender.timeOut();
-    else if (this.isBackingOff) this.observer.onBackoff(this.sender, this.dueUs);
+    if (this.isBackingOff) this.observer.onBackoff(this.sender, this.dueUs);
   }
 
   untilProbeUs(idleUs: Micros): Micros {
@@ -145,6 +145,7 @@ export class LinuxRetransmission implements Retransmission {
     const { pending, isClosed, heardUs, timeouts } = this.sender;
     const { userUs, connectTries = CONNECT.tries, probes = USUAL_PROBES } = timeouts;
     const { nowUs } = this.world;
+    if (pending === 'open' && isClosed && !this.sender.isAccepted) return true;
     if (pending === 'open' && nowUs - this.sinceUs >= timeOf(connectTries, CONNECT.firstUs)) return true;
     if (userUs !== undefined) return nowUs >= this.usersEndUs;
     if (this.isKeepingAlive) return nowUs - Math.max(this.sinceUs, heardUs) >= probes.count * probes.everyUs;

@@ -141,13 +141,18 @@ export class Socket implements Stream, Sender {
     return this.isConnecting ? 'open' : last.payload === 'probe' ? this.lastProbe : 'data';
   }
 
+  get isAccepted(): boolean {
+    return this.peer.received > 0;
+  }
+
   get isAwaited(): boolean {
     const { peer, place } = this;
     // A full backlog is the listener's own doing.
     if (!this.pending || (this.isConnecting && this.isPutOff) || !place.isReachable()) return false;
     const isPeerGone = peer.isClosed || peer.error !== undefined || peer.place.power() !== 'on';
     // Its own program waits for the answer, which may be a reset. Otherwise the peer's waits for the data.
-    if (isPeerGone || this.isConnecting) return !this.isClosed && peer.place.isReachable();
+    if (isPeerGone || (this.isConnecting && !(this.isClosed && this.isAccepted)))
+      return !this.isClosed && peer.place.isReachable();
     return peer.received < this.sent;
   }
 

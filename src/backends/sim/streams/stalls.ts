@@ -5,10 +5,10 @@ import { type ActiveFault, addTo } from '../../active-fault.js';
 import type { World } from '../world.js';
 import type { Sender, StallObserver } from './retransmission.js';
 
-/** The time for a retransmission to be acknowledged. Only after it is a connection known to wait on. */
+/** The time for a retransmission to be acknowledged. A connection counts as waiting only after that. */
 const ROUND_TRIP_US = 50_000;
 
-/** Learns that a connection is silent until then, although its links work. Without a link: that none is any more. */
+/** Gets the time until which a connection stays silent although its links work. `link` is absent once none waits. */
 export type OnTcpWait = (untilUs: Micros, link?: Link) => void;
 
 interface BreakingCut {

@@ -81,8 +81,8 @@ function startOf(system: System, { heal: _, ...options }: RunOptions, guests: Me
   const intolerable = system.intolerable?.(parsed) ?? [];
   const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
   const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
-  // A run with a schedule reads no assertions by default.
-  const read = guests && { assertions: true };
+  // A run with a schedule has neither by default.
+  const read = guests && { assertions: true, linuxTcp: true };
   return {
     run: { ...options, ...load, ...read, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
     moves: (guests ? GUEST_MOVES : MOVES)

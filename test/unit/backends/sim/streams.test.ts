@@ -101,6 +101,28 @@ it('a lost keep-alive probe does not hold up later data', () =>
     expect(heard.n2).toEqual(['prompt']);
   }));
 
+it('a listener learns of a close, even if the caller never heard that it was accepted', async () => {
+  const cluster = new ScriptedGuests();
+  const heard: string[] = [];
+  await cluster.play(async () => {
+    let stream: Stream | undefined;
+    await cluster.start(cluster.n2, function* (machine) {
+      yield* hear(yield* accept(machine), heard);
+    });
+    for (const link of faultsOf(cluster).slice(1)) link.faults.cuts++;
+    await cluster.start(cluster.n1, ({ streams }) => {
+      stream = streams.connect('n2', 80);
+      return undefined;
+    });
+    for (const link of faultsOf(cluster)) link.faults.cuts++;
+    (stream as Stream).close();
+    await cluster.wait(2000);
+    for (const link of faultsOf(cluster)) link.faults.cuts = 0;
+    await cluster.wait(2000);
+  });
+  expect(heard).toEqual(['end']);
+});
+
 it('a kill closes a connection', () =>
   connected(1, async ({ cluster, heard }) => {
     cluster.n2.kill();
