@@ -60,6 +60,11 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
   );
 
   inTurn(it).each([
+    [
+      'again and again after it has listened',
+      'mkdir /tmp/once && exec perl /serve.pl; timeout 1 perl /serve.pl; echo connection refused; exit 3',
+      KILL_ALL,
+    ],
     ['once it is up', 'timeout 9 perl /serve.pl; exit 3', ['--nemesis', 'none']],
     ['at each start after a kill', 'mkdir /tmp/once || exit 3; exec perl /serve.pl', KILL_ALL],
   ])('has a crash if a server with `restart` ends %s', async (_, script, flags) => {
@@ -71,6 +76,12 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     const command = ['bash', '-c', 'perl /serve.pl & sleep 0.5; read -r < /dev/tcp/db1/7000 && wait'];
     const { verdict, said } = await run(KILL_ALL, { db2: { command } });
     expect(verdict, said).toBe('valid');
+  });
+
+  inTurn(it)('does not start if a service with a port fails', async () => {
+    expect((await run(KILL_ALL, { buckets: { command: ['false'] } })).said).toContain(
+      'n5 ended before the cluster was up',
+    );
   });
 
   inTurn(it)('knows a job among chosen services, and warns if faults strike only that', async () => {

@@ -36,7 +36,7 @@ export class DockerCompanion {
     if (this.exitCode !== undefined) return;
     const { id } = this.container;
     const startedMs = Date.now();
-    this.restarts.cameUp(true);
+    this.restarts.commandStarted();
     this.started = this.programs.start(id, {
       args: [],
       isLogged: true,

@@ -50,7 +50,7 @@ export function nodeSpec(
     image: images.server.tag,
     sidecarImage: images.sidecar.tag,
     labels,
-    changeable: upgrades.length > 0 || serverOf(system).perNode?.[id]?.mayBeJob === true,
+    changeable: upgrades.length > 0 || Boolean(serverOf(system).perNode?.[id]?.mayBeJob),
   };
   const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverOf(system, id).dataFolder : undefined;
   switch (system.node.kind) {

@@ -16,6 +16,9 @@ export const PORTLESS_US: Micros = 2_000_000;
 /** Docker counts a start as successful after this time. */
 const YOUNG_US: Micros = 10_000_000;
 
+/** This long after its last restart, a node that is up has started for good. */
+export const SETTLED_US: Micros = PAUSE_US.most + YOUNG_US;
+
 interface Ports extends PatienceTime {
   readonly onNote: (text: string) => void;
   readonly isSettingUp: () => boolean;
@@ -27,7 +30,8 @@ export class Restarts {
   /** The code with which a node has ended as a job. From then on, it idles. */
   exitCodeOfJob: number | undefined;
   private isUp = false;
-  private startedUs: Micros = 0;
+  /** Only a node is ever young. */
+  private startedUs: Micros = Number.NEGATIVE_INFINITY;
   private hasListened = false;
   /** Present from a restart until the machine is up. */
   private tries: { pauseUs: Micros; readonly patience: Patience; readonly last: Patience } | undefined;
@@ -43,6 +47,7 @@ export class Restarts {
     return this.tries?.last.isOver() === false;
   }
 
+  /** Whether it is judged as a companion is. */
   get mayBeJob(): boolean {
     return this.ties.mayBeJob === true && !this.hasListened;
   }
@@ -56,6 +61,13 @@ export class Restarts {
     this.startedUs = this.ports.clock.nowUs();
   }
 
+  /** Call it when a companion's command starts. That is restarted only during the set-up. */
+  commandStarted(): void {
+    this.isUp = true;
+    this.hasListened = true;
+    this.startedUs = Number.NEGATIVE_INFINITY;
+  }
+
   /** Call it whenever the machine is seen to be up. */
   cameUp(listens: boolean): void {
     this.isUp = true;
@@ -66,7 +78,7 @@ export class Restarts {
   /** What the rule for crashes must know about an end with this code. */
   situationOf(exitCode: number | undefined): Pick<Situation, 'mayRestart' | 'isCompanion'> {
     const { restart } = this.ties;
-    const isAsked = exitCode === 0 ? restart === 'always' && !this.mayBeJob : Boolean(restart);
+    const isAsked = exitCode === 0 ? restart === 'always' && !this.isDone(0) : Boolean(restart);
     const isStarting = !this.isUp || this.ports.isSettingUp();
     const mayRestart = isAsked && !this.tries?.patience.isOver() && (isStarting || (this.isYoung && 'for-peer'));
     return { mayRestart, ...(this.mayBeJob && { isCompanion: true }) };
@@ -74,7 +86,7 @@ export class Restarts {
 
   /** Whether a node's command has done its job, so that there is nothing to judge. */
   isDone(exitCode: number | undefined): boolean {
-    return exitCode === 0 && this.mayBeJob;
+    return exitCode === 0 && Boolean(this.ties.mayBeJob) && !this.hasListened;
   }
 
   /** The pause after which the machine starts again, with its command or to idle. Undefined: it stays down. */
@@ -82,7 +94,7 @@ export class Restarts {
     const { ports } = this;
     if (excuse !== 'restarted') {
       this.tries = undefined;
-      if (!this.mayBeJob || !(exitCode === 0 || excuse === 'companion-exit')) return undefined;
+      if (!this.isDone(exitCode) && !(this.mayBeJob && excuse === 'companion-exit')) return undefined;
       this.exitCodeOfJob = exitCode ?? 1;
       ports.onNote(this.id + ENDED_AS_JOB);
       return 0;

@@ -34,8 +34,11 @@ export interface Ties {
   readonly postStart?: readonly PostStart[];
   /** Whether its command runs again if it gives up while it starts. With `always`, a node's does so also after the code 0. */
   readonly restart?: 'on-failure' | 'always';
-  /** Whether a node's command may end as a companion's may, as long as it has never listened. The machine then idles. */
-  readonly mayBeJob?: boolean;
+  /**
+   * Whether a node's command may end as a companion's may, as long as it has never listened. The machine then idles.
+   * With `successful`, it may end only with the code 0.
+   */
+  readonly mayBeJob?: boolean | 'successful';
   /** A fixed IPv4 address. Those of a cluster share their first two numbers. */
   readonly address?: string;
   readonly volumes?: readonly Volume[];

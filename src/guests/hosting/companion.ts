@@ -60,7 +60,7 @@ export class Companion extends GuestNode {
   }
 
   private runCommand(): void {
-    this.restarts.cameUp(true);
+    this.restarts.commandStarted();
     const lines = new LineSplitter(MOST_LINE_BYTES, (line) => this.addToLog(line));
     const spawned: Spawned = {
       args: [],

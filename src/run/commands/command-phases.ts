@@ -1,5 +1,6 @@
 import { healedCommand } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
+import { SETTLED_US } from '../../backends/ties/restarts.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
 import { showTime, usFromMs } from '../../core/kernel/units.js';
@@ -137,6 +138,7 @@ export class CommandPhases implements Phases {
     const allowed = () => wanted.find(({ role }) => role === 'eventually_' || load.isWhole);
     if (allowed()?.role === 'eventually_') load.killAll(`was killed for ${allowed()?.name}`);
     else await load.untilIdle(timeoutUs);
+    while (this.isRestarting()) await sleep(clock, POLL_US);
 
     run.enter('final');
     const closing = allowed();
@@ -162,6 +164,7 @@ export class CommandPhases implements Phases {
     await Promise.all([testbed.restarts?.stop(), periods.end()]);
     run.enter('recovery');
     await sleep(clock, usFromMs(run.plan.options.recoveryMs));
+    while (this.isRestarting()) await sleep(clock, POLL_US);
     run.enter('end');
   }
 
@@ -218,6 +221,11 @@ export class CommandPhases implements Phases {
     if (event.phase !== 'heal' || !harmsCommands(event.fault)) return;
     for (const node of nodesOf(event.fault)) this.load.afterHeal(event.fault, node);
     for (const node of nodesOf(event.fault)) if (this.former.machines.has(node)) void this.former.repeatOn(node);
+  }
+
+  /** The run must not end on a node that may give up again and again. It will stay up, or crash. */
+  private isRestarting(): boolean {
+    return this.clock.nowUs() < this.counter.lastRestartUs + SETTLED_US;
   }
 
   private isUnfit(machine: MachineId): boolean {

@@ -4,7 +4,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { type Member, membersOf } from './members.js';
-import { clusterAmong, isNeeded, type Part, partsOf } from './parts.js';
+import { clusterAmong, mayBeJob, type Part, partsOf } from './parts.js';
 import type { Project } from './project.js';
 import { type Cast, type Machine, tie } from './ties.js';
 
@@ -67,7 +67,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const isGuessed = members.some((member) => parts.get(member) === 'cluster') || wanted?.join() === servers.join();
   const asNode = (member: Member): Cast => {
     const part = isGuessed && parts.get(member) === 'server' ? 'server' : 'cluster';
-    return { ...member, part, mayBeJob: part === 'server' && !isNeeded(member, all, project) };
+    return { ...member, part, mayBeJob: part === 'server' && mayBeJob(member, all, project) };
   };
   const others = all.filter((member) => !members.includes(member) && parts.has(member));
   const tied = tie(

@@ -46,10 +46,12 @@ export function clusterAmong(all: readonly Member[], project: Project): Member[]
   return likelyCluster(withoutTesters(all.filter(({ service }) => staysUp(service, project))));
 }
 
-/** Whether other services rely on it as a server. Its own ports and checks may come from an anchor that a job shares. */
-export function isNeeded(member: Member, all: readonly Member[], project: Project): boolean {
+/** Whether a server may turn out to be a job. Its own ports and checks may come from an anchor that a job shares. */
+export function mayBeJob(member: Member, all: readonly Member[], project: Project): boolean | 'successful' {
+  if (isOptional(member, project)) return true;
   const conditions = [...project.services.values()].map(({ depends_on }) => depends_on?.[member.service]?.condition);
-  return !isOptional(member, project) && (conditions.includes('service_healthy') || isNamedWithPort(member, all));
+  if (conditions.includes('service_healthy') || isNamedWithPort(member, all)) return false;
+  return member.healthCheck || showsServer(member, all) ? 'successful' : true;
 }
 
 function showsServer(member: Member, all: readonly Member[]): boolean {

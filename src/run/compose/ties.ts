@@ -72,7 +72,7 @@ export function tie(
       ...(volumes.length > 0 && { volumes }),
       ...(startsWithout.length > 0 && { startsWithout }),
       ...(machine.address && { address: machine.address }),
-      ...(machine.mayBeJob && { mayBeJob: true }),
+      ...(machine.mayBeJob && { mayBeJob: machine.mayBeJob }),
       ...startOf(service),
     };
     const unshared = `that nodes share ${shownPath(data?.source ?? '', project)}: each has a disk of its own`;
@@ -127,6 +127,7 @@ function writesOf({ volumes }: Member, { source }: MountedVolume): string[] {
 function withOwnData(node: Cast, nodes: readonly Cast[], companions: readonly Cast[]): Cast {
   const writable = node.volumes.filter(({ isReadOnly }) => !isReadOnly);
   // In a cluster of several, a volume that only one of them has is its own, whoever else mounts it.
+  // A lone node has no better claim than the other servers.
   const cluster = nodes.filter(({ part }) => part === 'cluster');
   const isShared = (volume: MountedVolume): boolean => {
     const isWrittenBy = (some: readonly Cast[]) =>

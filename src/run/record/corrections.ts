@@ -195,7 +195,7 @@ const CORRECTIONS: readonly Correction[] = [
         checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown')),
   },
   {
-    revision: SDK_TOOLS,
+    revision: 13,
     what: "how a compose file's health checks, addresses and shared volumes are read, which may change its hash",
     affects: ({ options }) => options.system === 'compose',
   },

@@ -9,7 +9,7 @@ import type { World } from '../world.js';
 /** Once a twin has said this many different things, no more are compared. The other may need many seconds to connect. */
 const MOST_THINGS = 250_000;
 
-const TLS = { firstType: 20, data: 23, major: 3, headerBytes: 5 } as const;
+const TLS = { firstType: 20, handshake: 22, data: 23, major: 3, headerBytes: 5 } as const;
 
 /** A handshake of TLS 1.3 has no more records that look like data. */
 const RECORDS_OF_HANDSHAKE = 8;
@@ -17,6 +17,7 @@ const RECORDS_OF_HANDSHAKE = 8;
 class Speech {
   /** How many records of TLS it has sent. */
   records = 0;
+  handshakes = 0;
   /** When those had become more than its handshakes explain. */
   encryptedUs: Micros | undefined;
   readonly hearers = new Set<NodeId>();
@@ -49,9 +50,11 @@ export class Speeches {
     const bytes =
       typeof message === 'string' ? undefined : Buffer.from(message.buffer, message.byteOffset, message.length);
     const records = bytes && recordsIn(bytes);
+    if (records && bytes[0] === TLS.handshake) speech.handshakes++;
     for (const thing of records ?? [bytes?.toString('latin1') ?? String(message)]) {
       hearers.add(to);
-      if (records && ++speech.records > RECORDS_OF_HANDSHAKE * hearers.size) speech.encryptedUs ??= this.world.nowUs;
+      if (records && ++speech.records > RECORDS_OF_HANDSHAKE * Math.max(hearers.size, speech.handshakes))
+        speech.encryptedUs ??= this.world.nowUs;
       if (isFull) return;
       const hash = hash53(thing);
       if (!things.has(hash)) things.set(hash, this.world.nowUs);

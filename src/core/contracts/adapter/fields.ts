@@ -251,7 +251,7 @@ const TIES_FIELDS = {
     },
   },
   restart: oneOf('on-failure', 'always'),
-  mayBeJob: FLAG,
+  mayBeJob: { schema: z.boolean().or(z.literal('successful')), is: "true, false or 'successful'" },
   address: { schema: z.ipv4(), is: "an address such as '10.20.0.11'" },
   volumes: {
     ...LIST,

@@ -227,5 +227,7 @@ it('twins whose records of TLS have equal lengths count once both have sent more
     return speeches.conclude().hits.map(({ text }) => text);
   };
   expect([...hitsAfter('n1', 'n2', 20), ...hitsAfter('n1′', 'n3', 6)]).toEqual([]);
+  for (const _ of [1, 2]) speeches.add('n1′', 'n3', Uint8Array.of(22, 3, 3, 0, 0));
+  expect(hitsAfter('n1′', 'n3', 6)).toEqual([]);
   expect(hitsAfter('n1′', 'n3', 6)).toEqual(['n1 speaks to n2, and n1′ to n3, and TLS hides whether they differ']);
 });
