@@ -119,7 +119,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     expect(readdirSync(join(project.folder, 'one/results/archives'))).toEqual([`${news[0]?.name}.tar.gz`]);
     expect(await outcome(project, 'merge one/parts')).toEqual([1, 'Bugs: 1 new.']);
     expect(JSON.parse(project.read('bugs/nights.json')).nights).toHaveLength(1);
-    project.write('bugs/nights.json', project.read('bugs/nights.json').replace('"at": "2', '"at": "3'));
+    const history = JSON.parse(project.read('bugs/nights.json'));
+    history.nights.push({ ...history.nights[0], at: new Date().toISOString() });
+    project.write('bugs/nights.json', JSON.stringify(history));
     expect((await assay(project.folder, ['merge', 'one/parts'])).stderr).toContain('already has the later campaign');
   });
 });

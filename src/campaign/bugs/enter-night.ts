@@ -38,7 +38,7 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
   Object.assign(state, told);
   const record = judged();
   const all = before.history?.nights ?? [];
-  // Shards may be merged again, as with one that was missing. That replaces their night, unless another has followed.
+  // Shards may be merged again, as with one that was missing. That replaces their night.
   const earlier = all.at(-1)?.at === state.at ? all.slice(0, -1) : all;
   const night: Night = {
     at: state.at,
@@ -49,8 +49,7 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
     ...workOf(record),
     states: Object.fromEntries(bugs.map((bug) => [bug.name, bug.state])),
   };
-  const isPast = earlier.some(({ at }) => at === night.at);
-  const nights = isPast ? all : [...earlier, night].slice(-MOST_NIGHTS);
+  const nights = [...earlier, night].slice(-MOST_NIGHTS);
   const schedules = new Map(before.schedules);
   for (const { examined } of state.occurrences)
     if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
@@ -61,7 +60,7 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
     news.bisect = bisectCommand(news, replayFileCommand(join(copy, news.name)), history.systemOptions);
   }
   try {
-    if (!isPast) writeBugFolder({ path: state.folder, bugs, schedules, history });
+    writeBugFolder({ path: state.folder, bugs, schedules, history });
     state.nights = nights;
   } finally {
     if (state.news.some(({ fixed }) => !fixed)) writeBugFolder({ path: copy, bugs, schedules, history });
@@ -101,7 +100,7 @@ export async function sumOfBugs(
  *   drop a failure, undo a later night, or replace a cache that CI could not restore.
  */
 function requireFit({ path, schedules, history }: BugFolder, { replays, at, nights }: BugsState): void {
-  if (history?.nights.some((night) => night.at === at)) return;
+  if (history?.nights.at(-1)?.at === at) return;
   const wayOut = 'Give --bugs the folder with which the campaign began.';
   if (nights.length > 0 && !history)
     throw new AssayError('bad-argument', `${path} has lost its earlier nights`, wayOut);
