@@ -157,7 +157,7 @@ function notesOf(entry: Entry): string[] {
 
 /** Whether two entries came in the same night or break the same rule, were fixed since, and neither has occurred while the other was fixed. */
 function goTogether(one: BugNews, other: BugNews, nights: readonly Night[]): boolean {
-  if (one.state !== other.state || one.verdict !== other.verdict) return false;
+  if (one.state !== other.state || one.verdict !== other.verdict || one.fixed?.at !== other.fixed?.at) return false;
   const all = [...nights.map(({ states }) => [states[one.name], states[other.name]]), [one.state, other.state]];
   const fixedIn = all
     .filter((pair) => pair.every((state) => state && state !== 'undecided'))

@@ -138,6 +138,8 @@ describe('an entry', () => {
 
   it('is shown as one with another of its rule that the same change has fixed', () => {
     expect(after([bug('a', [POWER]), bug('b', [CUT])], ['gone', 'gone']).news[1]?.partOf).toBe('a');
+    const apart = [bug('a', [POWER], { fixed: { at: 'May' } }), bug('b', [CUT], { fixed: { at: 'June' } })];
+    expect(after(apart, ['passed', 'passed']).news[1]?.partOf).toBeUndefined();
   });
 
   it('is shown as one with one of another rule only if they came and went together', () => {
