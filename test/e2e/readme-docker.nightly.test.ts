@@ -12,7 +12,7 @@ it.skipIf((await lacksDocker()) || (await lacksSupervisor()))(
   async () => {
     const [, command = 'no hunt'] = /^npx --no assay (hunt .*?) +#/m.exec(readme) ?? [];
     const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
-    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^lost-write \(linearizability\)/m)]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^double-cas \(linearizability\)/m)]);
   },
   900_000,
 );
