@@ -12,9 +12,9 @@ import type { Testimony } from './witness/testimony.js';
 
 const SECOND_US = 1_000_000;
 
-/** What a correct node may rely on under each fault, from the table in src/manual/14-faults.md. */
+/** What a correct node may rely on under each fault, from the table in src/manual/19-faults.md. */
 const PROMISES = new Map(
-  [...readFileSync('src/manual/14-faults.md', 'utf8').matchAll(/^\| `([a-z-]+)` +\| (a node.*?) *\|$/gm)].map(
+  [...readFileSync('src/manual/19-faults.md', 'utf8').matchAll(/^\| `([a-z-]+)` +\| (a node.*?) *\|$/gm)].map(
     ([, kind, promise]) => [kind as FaultKind, promise],
   ),
 );

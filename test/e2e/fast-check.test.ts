@@ -5,7 +5,7 @@ import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { inTurn } from '../support/turns.js';
 import { followTutorial } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/09-plugins.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/14-plugins.md'), 'utf8');
 const SECTION = /^## Operations from fast-check\n.*?(?=^## )/ms.exec(PAGE)?.[0] ?? '';
 const WORKLOAD = /```ts\n(.*?)```/s.exec(SECTION)?.[1] ?? '';
 const RUN =

@@ -95,7 +95,7 @@ describe('assay new system --byzantine', () => {
   inTurn(it)(
     "writes what the manual's chapter on traitors needs to show that a majority is too small a quorum",
     async () => {
-      const page = readFileSync(join(PACKAGE_ROOT, 'src/manual/26-traitors.md'), 'utf8');
+      const page = readFileSync(join(PACKAGE_ROOT, 'src/manual/07-traitors.md'), 'utf8');
       expect((await followTutorial(page)).verdicts).toEqual(['valid', 'invalid']);
     },
     300_000,

@@ -12,7 +12,7 @@ import { inTurn } from '../support/turns.js';
 const FILE = 'specs/vote.mts';
 const TEST = 'test/vote-spec.test.mts';
 
-const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8');
+const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/26-models.md'), 'utf8');
 const [TOKEN = '', TRACE = ''] = [...MANUAL.matchAll(/```(?:ts|json)\n(.*?)```/gs)].map(([, code]) => code);
 const [MAPPING = '', IN_A_TEST = ''] = MANUAL.match(/^ {4}(?:mapping:|import ).*\n(?: {4}.*\n|\n)*/gm) ?? [];
 const DRAIN = readFileSync(join(PACKAGE_ROOT, 'src/manual/examples/raft-drain.ts'), 'utf8');

@@ -5,7 +5,7 @@ import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
 const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
-const commands = readFileSync(join(PACKAGE_ROOT, 'src/manual/10-commands.md'), 'utf8');
+const commands = readFileSync(join(PACKAGE_ROOT, 'src/manual/15-commands.md'), 'utf8');
 const shellLines = [...readme.matchAll(/```sh\n([\s\S]*?)```/g)].flatMap(([, text = '']) => text.trim().split('\n'));
 const simulated = shellLines.filter((line) => line.startsWith('npx --no assay run') && !line.includes('docker'));
 

@@ -6,7 +6,7 @@ import { quickAssay } from '../support/quick-assay.js';
 import { inTurn } from '../support/turns.js';
 import { COMMIT } from '../unit/conformance/quint/support.js';
 
-const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8');
+const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/26-models.md'), 'utf8');
 const EXAMPLE = MANUAL.match(/(?<=^ {4}).*"action".*\n/gm)?.join('') ?? '';
 
 function check(log: string, ...args: string[]) {

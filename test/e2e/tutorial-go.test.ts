@@ -8,7 +8,7 @@ import { lacksGo } from '../support/requirements.js';
 import { inTurn } from '../support/turns.js';
 import { followTutorial, shell } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/01-binary.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/01-guide.md'), 'utf8');
 
 /** The tutorial's fourth step, without the doctor. */
 const BUILD = '```sh\ngo build ./cmd/server\n```\n';

@@ -6,7 +6,7 @@ import { PACKAGE_ROOT } from '../support/program.js';
 import { inTurn } from '../support/turns.js';
 import { followTutorial } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/25-own-client.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/06-own-client.md'), 'utf8');
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))("the manual's path from your own client", () => {
   inTurn(it)(

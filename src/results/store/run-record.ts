@@ -9,7 +9,7 @@ import { usersPluginsSchema } from './users-plugins.js';
 /**
  * `results/<id>/run.json`: everything about a run except its events. It is written at the start, with the verdict
  * `unknown` and `finished: false`, and again at the end, so that a killed harness leaves a readable run.
- * `src/manual/19-formats.md` describes the folder's other files.
+ * `src/manual/24-formats.md` describes the folder's other files.
  */
 const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
 

@@ -23,7 +23,7 @@ const flag = z.boolean().optional();
 const time = z.number().positive().optional();
 const size = z.number().positive().optional();
 
-/** `src/manual/12-adapter.md` explains the settings. */
+/** `src/manual/17-adapter.md` explains the settings. */
 const OF_RAFT = { complete: flag, preVote: flag, stickToLeader: flag, stickToLeaderMs: time };
 const builtInSchema = z.discriminatedUnion('name', [
   z.strictObject({

@@ -9,7 +9,7 @@ import { Random } from '../../../src/core/kernel/random.js';
 import { sleep } from '../../../src/core/ports/clock.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
 
-/** Tests the table of `src/manual/18-maelstrom-protocol.md` row by row, with real nodes in two languages. */
+/** Tests the table of `src/manual/23-maelstrom-protocol.md` row by row, with real nodes in two languages. */
 
 const PUPPETS = ['test/nodes/python/puppet.py', 'test/nodes/javascript/puppet.mjs'];
 const NODES = ['n0', 'n1'];
@@ -229,7 +229,7 @@ describe.concurrent.each(PUPPETS)('%s', (bin) => {
 
 it("the manual's table has these points", () => {
   const [, table = ''] =
-    /\| point \|.*?\n.*?\n(.*?)\n\n/s.exec(readFileSync('src/manual/18-maelstrom-protocol.md', 'utf8')) ?? [];
+    /\| point \|.*?\n.*?\n(.*?)\n\n/s.exec(readFileSync('src/manual/23-maelstrom-protocol.md', 'utf8')) ?? [];
   const points = table.split('\n').map((row) => row.split('|')[1]?.trim());
   expect(points).toEqual([...Object.keys(ALLOWED), 'malformed line', 'malformed answer']);
 });

@@ -75,7 +75,7 @@ describe("the manual's examples of an adapter's fields", () => {
 
   it('have at most 15 lines in the first tutorial', () => {
     const [source = ''] = matches(
-      chapters.find(({ names }) => names.includes('binary'))?.text ?? '',
+      chapters.find(({ names }) => names.includes('guide'))?.text ?? '',
       /```ts\n(.*?)\n```/gs,
     );
     expect(source).toContain('defineSystem');

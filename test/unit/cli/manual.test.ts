@@ -97,8 +97,8 @@ describe('the manual', () => {
     expect(named.filter((flag) => !known.has(flag))).toEqual([]);
   });
 
-  it('has at most 29 words in its glossary', () => {
-    const words = manual.filter(({ kind, source }) => kind === 'entry' && source.endsWith('glossary.md'));
-    expect(words.flatMap(({ names }) => names).length).toBeLessThanOrEqual(29);
+  it('still answers to every name that an earlier version knew', () => {
+    const published = readFileSync(new URL('published-topics.txt', import.meta.url), 'utf8');
+    expect(without(manual, published.trim().split('\n'))).toEqual([]);
   });
 });

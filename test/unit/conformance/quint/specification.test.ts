@@ -98,7 +98,7 @@ describe('the package of Quint', () => {
     const name = '@informalsystems/quint';
     expect([manifest.peerDependencies[name], manifest.devDependencies[name]]).toEqual(['*', QUINT_VERSION]);
     expect(manifest.peerDependenciesMeta[name]).toEqual({ optional: true });
-    expect(readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8')).toContain(`${name}@${QUINT_VERSION}`);
+    expect(readFileSync(join(PACKAGE_ROOT, 'src/manual/26-models.md'), 'utf8')).toContain(`${name}@${QUINT_VERSION}`);
   });
 
   it('must have that version, and the version of antlr4ts that works', () => {

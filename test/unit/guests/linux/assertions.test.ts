@@ -36,7 +36,7 @@ describe.skipIf(await lacksSupervisor())("a Linux program's assertions", () => {
   const folder = buildFolder();
 
   it("can be written with the manual's lines of shell", async () => {
-    const manual = readFileSync('src/manual/15-checks.md', 'utf8');
+    const manual = readFileSync('src/manual/20-checks.md', 'utf8');
     const [, script = ''] = /### own-assertions.*?```sh\n(.*?)```/s.exec(manual) ?? [];
     expect(await reportsOf(`old=2 new=1\n${script}\nold=1\n${script}`)).toMatchObject([
       { evaluation: { type: 'Always', message: 'terms never fall', outcome: 'false' } },

@@ -4,7 +4,7 @@ import { nodeIds } from '../../../../../src/core/kernel/ids.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { TraceLine } from '../../../../support/partial-traces.js';
 
-/* All that `src/manual/20-traces.md` lets a trace leave out. */
+/* All that `src/manual/25-traces.md` lets a trace leave out. */
 
 const MESSAGES = {
   RequestVote: ['lastLogIndex', 'lastLogTerm'],
