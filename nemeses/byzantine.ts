@@ -5,7 +5,8 @@ import { requireScripted, roundOfScripts } from './byzantine/scripts.js';
 
 export default defineNemesis({
   name: 'byzantine',
-  description: 'Turns nodes into traitors, which lie to other nodes and to clients, each round in a different way.',
+  description:
+    'Turns nodes into traitors, which lie to other nodes and to clients. By default, the kind of lie changes from one injection to the next.',
   options: z.object({
     behaviour: z
       .string()
@@ -26,23 +27,29 @@ export default defineNemesis({
       .describe(
         `which nodes are traitors: any, leader, or node names joined by "${SEPARATOR}", such as n1${SEPARATOR}n3`,
       ),
-    stay: flag(false).describe('whether they stay traitors until the run ends, even when all other faults are undone'),
+    stay: flag(false).describe(
+      'whether the nodes stay traitors until the run ends, even when all other faults are undone',
+    ),
     last: z
       .enum(BEHAVIOURS)
       .optional()
-      .describe('with stay: what they do after all other faults; if they are silent, clients need every honest node'),
+      .describe(
+        'with stay=true: what the traitors do after all other faults have ended; if the traitors are silent, clients need every honest node',
+      ),
     start: z
       .enum(['any', 'copy', 'meeting', 'first'])
       .default('any')
       .meta({ drawn: false })
       .describe(
-        'how a twin starts: split at once; meeting the cluster while clients wait; first: also before the load',
+        'how a twin (a second copy of a traitor) starts; copy: each copy talks to its own group of nodes at once; meeting: the twin first talks to all honest nodes while clients wait; first: like meeting, and the first twin starts before the workload',
       ),
     cut: z
       .enum(['any', 'true', 'false'])
       .default('any')
       .meta({ drawn: false })
-      .describe('for programs: whether the honest nodes are cut along the sides; any: in half of the rounds'),
+      .describe(
+        'for programs in the simulator: whether to partition the honest nodes into the two groups that a traitor deceives; any: in half of the injections',
+      ),
   }),
   needs: ({ cut }, abilities) => (hasCopies(abilities) && cut !== 'false' ? ['byzantine', 'cut'] : ['byzantine']),
   requireFit(options, abilities) {
@@ -54,8 +61,8 @@ export default defineNemesis({
     hasCopies(abilities) && hasTwins(behaviour) && (start === 'any' || start === 'first'),
   ignores: ({ stay, behaviour }) => ({
     last: !stay && 'it needs stay=true',
-    start: behaviour === 'amnesia' && 'it is for twins',
-    stay: behaviour === 'amnesia' && 'a node forgets when its round ends',
+    start: behaviour === 'amnesia' && 'it applies only to twins',
+    stay: behaviour === 'amnesia' && 'amnesia takes effect only when the fault ends',
   }),
   disturbsLeader: false,
   lasts: ({ stay }) => stay,

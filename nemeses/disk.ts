@@ -26,19 +26,26 @@ const FAULT_OF = {
 
 export default defineNemesis({
   name: 'disk',
-  description: 'Disturbs disks: they are full, slow or unreadable, return a flipped bit, or fail one call.',
+  description:
+    'Injects disk faults: a disk is full, slow or unreadable, returns a flipped bit, or fails one write or sync.',
   options: z.object({
     target: targetOption('any'),
     kind: z
       .enum(['any', ...KINDS, ...SURVIVABLE])
       .default('any')
       .meta({ undrawn: SURVIVABLE })
-      .describe('which fault; any: the first four in turn; slow-apply slows only the state machine'),
+      .describe(
+        'which fault; any: full, slow, unreadable and bit-flip in turn; slow-apply slows only the state machine',
+      ),
     delay: durationMs(200)
       .refine((delay) => delay >= 20, 'must be 20ms or more, because a healthy disk may take almost as long')
-      .describe('how much longer a sync takes on a slow disk, or a call of a slow state machine'),
+      .describe('time added to each sync (kind=slow) or to each call of the state machine (kind=slow-apply)'),
     nth: wholeNumber(1, { min: 1 }).meta({ drawn: false }).describe("which of the node's next writes or syncs fails"),
-    error: z.enum(DISK_ERRORS).default('EIO').meta({ drawn: false }).describe('the error of that call'),
+    error: z
+      .enum(DISK_ERRORS)
+      .default('EIO')
+      .meta({ drawn: false })
+      .describe('the error that the failing write or sync returns'),
     pages: z
       .enum(['kept', 'dropped'])
       .default('kept')

@@ -17,7 +17,7 @@ type Change = (typeof CHANGES)[number] | (typeof STAGES)[number];
 
 export default defineNemesis({
   name: 'membership',
-  description: 'Has the leader remove nodes from the cluster and add them again, also without their data.',
+  description: 'Asks the leader to remove nodes from the cluster and to add them again, with or without their data.',
   options: z.object({
     change: z
       .enum(['any', ...CHANGES, ...STAGES])

@@ -25,7 +25,7 @@ export default defineNemesis({
       .default('any')
       .meta({ undrawn: ['reset'] })
       .describe(
-        "which fault; any: the first four in turn; late-requests holds back clients' requests, and reset breaks one connection",
+        "which fault; any: delay, loss, duplicate and reorder in turn; late-requests holds back clients' requests, and reset breaks one connection",
       ),
     links: z
       .enum(['any', 'all', 'one-node'])
@@ -45,7 +45,9 @@ export default defineNemesis({
       .default('send')
       .meta({ drawn: false })
       .describe('when the connection breaks: at a write, while it is being set up, or within a large transfer'),
-    nth: wholeNumber(1, { min: 1 }).meta({ drawn: false }).describe('at which of the next such writes it breaks'),
+    nth: wholeNumber(1, { min: 1 })
+      .meta({ drawn: false })
+      .describe('break the connection at the nth write that matches `moment`'),
   }),
   needs: ({ kind }): FaultKind[] => (kind === 'any' ? [...KINDS] : [kind]),
   ignores: ({ kind }) => ({

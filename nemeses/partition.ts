@@ -52,9 +52,11 @@ export default defineNemesis({
     mix: z
       .enum(['jepsen'])
       .optional()
-      .describe('other shapes for any; jepsen: one node, less than a third, halves and majorities-ring'),
+      .describe(
+        'the shapes that shape=any chooses from; jepsen: one node, less than a third, halves and majorities-ring',
+      ),
     follow: durationMs(0).describe(
-      'for isolate-leader and leader-minority: move the cut to each new leader, within this time after it appears; 0: never',
+      'for isolate-leader and leader-minority: also cut off each new leader, within this time after it appears; 0: never',
     ),
     breaks: durationMs(0).describe(
       'a connection times out once it has stalled this long, in the simulator; 0: as on Linux, after 15 minutes',

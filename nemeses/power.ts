@@ -19,20 +19,22 @@ const KIND = `(${POWER_DAMAGES.join('|')})`;
 export default defineNemesis({
   name: 'power',
   description:
-    'Simulates power failures: kills nodes and drops the writes that they had not synced; the last one may be torn.',
+    'Simulates power failures: kills nodes and drops the writes that they had not synced; the last write may be torn.',
   options: z.object({
     target: targetOption('any'),
     damage: z
       .enum(DAMAGES)
       .default('none')
       .meta({ drawn: false })
-      .describe('additional damage, in the simulator; usual, any: a different choice in each round'),
+      .describe(
+        'additional disk damage, in the simulator; usual and any choose the damage at random for each power failure',
+      ),
     without: z
       .string()
       .regex(new RegExp(`^${KIND}(\\+${KIND})*$`), 'must be kinds of damage, such as sectors+backlog')
       .optional()
       .meta({ drawn: false })
-      .describe('kinds of damage that never happen: sectors+backlog'),
+      .describe('kinds of damage to exclude, such as sectors+backlog'),
   }),
   needs: () => ['power'],
   damagesFiles: ({ damage }) => damage !== 'none',

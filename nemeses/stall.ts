@@ -2,7 +2,7 @@ import { chooseTargets, defineNemesis, targetOption, z } from 'assay/plugin';
 
 export default defineNemesis({
   name: 'stall',
-  description: 'Stalls one thread of a Linux program in the simulator, while its other threads keep running.',
+  description: 'Pauses one thread of a Linux program in the simulator, while its other threads keep running.',
   options: z.object({ target: targetOption('any') }),
   needs: () => ['pause'],
   needsThreads: true,

@@ -12,7 +12,7 @@ import {
 export default defineWorkload({
   name: 'list-append',
   description:
-    'Transactions that append unique values to lists and read lists. A read shows the order of all earlier appends, and so which transactions came first.',
+    'Transactions that append unique values to lists and read lists. A read shows the order of all earlier appends, which reveals the order of the transactions.',
   options: z.object({
     keys: numberOption(10, { min: 1 }).describe('lists in use at a time'),
     uses: numberOption(200, { min: 1 }).describe('steps on a list before a new list replaces it'),

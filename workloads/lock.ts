@@ -22,7 +22,7 @@ export default defineWorkload({
       'mean number of renewals of a lock; then it is released, or its holder crashes and lets its lease expire',
     ),
     hold: durationMs(0).describe(
-      'time for which each holder stalls and relies on its lock without renewing it; with more than `ttl`, two clients hold a lock at once, which no server can prevent',
+      'how long each holder stalls and relies on its lock without renewing it; with more than `ttl`, two clients hold a lock at once, which no server can prevent',
     ),
   }),
   needs: ['acquire', 'renew', 'release'],

@@ -13,7 +13,7 @@ const instanceSchema = z.object({ instance: z.string() });
 export default defineWorkload({
   name: 'registry',
   description:
-    'Registers instances of services with leases, keeps them alive and discovers them. An instance must be found while its lease is valid, and not for long afterwards.',
+    'Registers service instances with leases, keeps them alive and discovers them. An instance must be found while its lease is valid, and must disappear soon after the lease expires.',
   options: z.object({
     services: numberOption(2, { min: 1 }).describe('services in use'),
     instances: numberOption(5, { min: 1 }).describe('instances of a service that are kept alive at a time'),

@@ -21,7 +21,7 @@ const REMEMBERED = 100;
 export default defineWorkload({
   name: 'watch',
   description:
-    'Changes items and watches them from known revisions on. Watchers must receive every change once, in order and without gaps.',
+    'Changes items and watches them, starting at known revisions. Watchers must receive every change once, in order and without gaps.',
   options: z.object({
     topics: numberOption(2, { min: 1 }).describe('groups of items that are watched'),
     items: numberOption(5, { min: 1 }).describe('items in a topic; up to three of them change in one revision'),
@@ -33,7 +33,7 @@ export default defineWorkload({
     ),
     life: durationMs(0)
       .meta({ lifeOf: 'watch' })
-      .describe('longest time for which a third of the clients keep their watches open; 0: all watches are brief'),
+      .describe('a third of the clients keep each watch open for up to this time; 0: all watches are brief'),
     compactions: numberOption(0.01, { min: 0, max: 0.5 }).describe(
       'share of compactions, which delete the history before a revision',
     ),

@@ -16,10 +16,14 @@ export function requireScripted(behaviours: readonly string[], { start, cut, nod
     (behaviours.includes('amnesia') && ['behaviour=amnesia', 'Use behaviour=twin.']) ||
     (start !== 'any' && [`start=${start}`, 'Leave it out.']) ||
     (cut === 'true' && ['cut=true', 'Add the nemesis partition.']) ||
-    (nodes === 'leader' && ['nodes=leader', 'Use nodes=n1, which leads first.']) ||
+    (nodes === 'leader' && ['nodes=leader', 'Use nodes=n1, because n1 is the first leader.']) ||
     [];
   if (given)
-    throw new AssayError('unsupported', `${given} of nemesis byzantine is for programs in the simulator`, wayOut);
+    throw new AssayError(
+      'unsupported',
+      `${given} of nemesis byzantine works only for programs in the simulator`,
+      wayOut,
+    );
 }
 
 /** A round in which Assay's own nodes follow a script. */

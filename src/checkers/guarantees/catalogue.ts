@@ -43,7 +43,7 @@ export const GUARANTEES = {
     check: checkSetFull,
   },
   'bounded-counter': {
-    what: 'counters where each read lies between the acknowledged and the possible additions',
+    what: 'counters where each read includes all acknowledged additions, and may include additions with an unknown outcome',
     operations: [...ADDITIONS, 'read'],
     sums: true,
     check: checkBoundedCounter,

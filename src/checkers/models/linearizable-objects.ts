@@ -112,7 +112,7 @@ const OBJECTS = {
     withModel: (run, initial) => run({ model: startingEmpty(mutex(), initial), interpret: mutexOperation }),
   },
   'reentrant-lock': {
-    what: 'locks that their owner, a client, may acquire several times and must release as often',
+    what: 'locks that the owning client may acquire several times, and must release the same number of times',
     withModel: (run, initial) => run({ model: startingEmpty(reentrantLock(), initial), interpret: lockOperation }),
   },
   'fenced-lock': {
