@@ -151,7 +151,7 @@ export function notPerformed({ title, options }: RunRequest, message: string, st
 
 /** The summary of a run that was abandoned because it was still in progress when its campaign ended. */
 export function givenUp(request: RunRequest): RunSummary {
-  const summary = 'The run was still in progress when its campaign ended, so it was not judged.';
+  const summary = 'The run was still in progress when its campaign ended, so it was not checked.';
   return { ...notPerformed(request, summary, true), stoppedBy: 'budget', doubt: { reason: 'cut-off', summary } };
 }
 

@@ -216,7 +216,7 @@ export function earlierSearch(
   if (given.system === record.system && (wasUsers ? !isUsers : isUsers?.replacesBuiltIn)) {
     throw new AssayError(
       'bad-argument',
-      `the ${noun} ${record.id} was of ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own" : 'yours'}`,
+      `the ${noun} ${record.id} tested ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own" : 'yours'}`,
       `Continue it in a folder ${wasUsers ? 'with' : 'without'} that plugin, or leave out --resume to start a new ${noun}.`,
     );
   }
@@ -261,7 +261,7 @@ function readSearch(folder: RunFolder, kind: SearchKind): CampaignRecord {
   try {
     return kind.migrate(parseRecord(readFileSync(file, 'utf8')));
   } catch (error) {
-    const message = `${file} is no ${kind.noun}'s record: ${messageOf(error)}`;
+    const message = `${file} is not a valid ${kind.noun} record: ${messageOf(error)}`;
     throw new AssayError('bad-file', message, `Start a new ${kind.noun}.`, { cause: error });
   }
 }

@@ -112,7 +112,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     expect(exitCode).toBe(1);
     expect((await quickAssay(home, ['debug', 'latest'])).stderr).toContain('add --trust');
     for (const command of ['shrink', 'prove-fix'])
-      expect((await quickAssay(home, [command, 'latest'])).stderr).toContain('played from an archive');
+      expect((await quickAssay(home, [command, 'latest'])).stderr).toContain('replayed from an archive');
   });
 
   inTurn(it)("is debugged from its archive, with the outputs in the user's folder", async () => {
@@ -185,7 +185,7 @@ describe('an archive', () => {
   it.each([0, 60, -12])('that is cut at byte %i is named as damaged', async (end) => {
     writeFileSync(join(folder, 'cut.tgz'), (await archiveOf({}, [])).subarray(0, end));
     const { exitCode, stderr } = await quickAssay(folder, ['replay', 'cut.tgz', '--trust']);
-    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('cut.tgz is no intact archive')]);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('cut.tgz is not an intact Assay archive')]);
   });
 
   inTurn(it)('has a node in JavaScript with its modules', async () => {

@@ -103,7 +103,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     write('missed.json', { ...stored.schedule, faults });
     await assay('replay', 'missed.json');
     const { stdout } = await assay('replay', 'latest', '--sync', 'first', '--times', '1');
-    expect(stdout).toContain('lost nothing of journal, and before 32 bytes');
+    expect(stdout).toContain('lost nothing of journal; in the failing run it lost 32 bytes');
   });
 
   it('says that the fixed server came to the same moment, and lost nothing', async () => {
@@ -154,7 +154,9 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
       const file = join('results', shrunk, 'schedule.json');
       const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
       const fixed = await prove('--bin', './fixed', '--sync', 'first');
-      expect(fixed.stderr).toMatch(/\d+ tries must reach its decisive moment without it. That takes at least/);
+      expect(fixed.stderr).toMatch(
+        /\d+ attempts must reach the situation that triggered the bug, and pass. That takes at least/,
+      );
       expect(fixed.stdout).toMatch(/lost-write is gone, with a confidence of 99.* Before the change, it occurred in/);
       expect(fixed.exitCode).toBe(0);
       const slower = await prove('--delay', '3000');

@@ -54,7 +54,7 @@ nightly(describe.skipIf(lacksTools))('a quick certification of that server', () 
     const folder = temporaryFolder();
     const { exitCode, stdout, stderr } = await certify(undefined, folder);
     expect(exitCode, stdout).toBe(0);
-    expect(stdout).toMatch(/The valid runs played \d+ episodes/);
+    expect(stdout).toMatch(/The valid runs completed \d+ episodes/);
     expect(stderr).toContain('This campaign needs');
     const verified = await assay(CLASSICS, ['verify', 'latest', '--results', folder]);
     expect(verified.exitCode).toBe(0);

@@ -162,7 +162,7 @@ describe('a plugin that throws during a run', () => {
       writeFileSync(file, broken);
       const { exitCode, stdout } = await quickAssay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
       // Match any whitespace, because the output may be wrapped between any two words.
-      expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
+      expect(stdout).toMatch(/Assay\s+stopped:\s+bang/);
       expect(exitCode).toBe(255);
     },
   );
@@ -426,9 +426,11 @@ describe('assay certify', () => {
     const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25', '--verbose']);
     const all = Number(/valid: no violation in (\d+) runs of raft \(sim; profile quick, seed 7\)/.exec(stdout)?.[1]);
     const unknown = Number(/^(\d+) of them w\w+ unknown/m.exec(stdout)?.[1] ?? 0);
-    expect(stdout).toMatch(/^Tested: [\d,]+ operations, .* The specification judged [\d,]+ steps of the nodes\.$/m);
+    expect(stdout).toMatch(
+      /^Tested: [\d,]+ operations, .* Assay checked [\d,]+ steps of the nodes against the specification\.$/m,
+    );
     expect(stdout).toMatch(/^The runs reached \d+ of \d+ actions, outcomes and states/m);
-    expect(stdout).toContain('4 short varied runs found nothing');
+    expect(stdout).toContain('4 short randomized runs found nothing');
     const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
     for (const file of ['campaign.html', 'campaign.json', 'junit.xml']) {
       expect(existsSync(join(folder, dirname(report), file)), file).toBe(true);
@@ -463,7 +465,7 @@ describe('assay certify', () => {
       expect(stdout.match(/in \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g)).toEqual([
         expect.stringContaining(`in ${record.runs.length + record.varied.length} run`),
       ]);
-      expect(stdout).toContain(`Stopped with ${of - done} runs still to make. The results are kept.`);
+      expect(stdout).toContain(`Stopped with ${of - done} runs remaining. The results are kept.`);
       expect(exitCode).toBe(255);
     },
   );

@@ -69,7 +69,7 @@ describe('assay debug', () => {
     ['--at 3', 'Give a time (1.25s), a step'],
     ['--at step:99', 'is beyond the story'],
     ['--at violation:lost-update', 'It has stale-read'],
-    ['--at 1s --nth 2', '--nth counts'],
+    ['--at 1s --nth 2', '--nth needs a function or a log line'],
     ['--node n4', 'The nodes are n1, n2 and n3.'],
     ['--files results', '--files would overwrite'],
     ['--exec n1 ls -l', '--exec needs a Linux program'],

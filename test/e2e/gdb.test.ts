@@ -11,7 +11,7 @@ import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { assay, untilOutput } from '../support/program.js';
 import { inTurn } from '../support/turns.js';
 
-const SAME = 'The replay had the hash of the run';
+const SAME = 'The replay had the same hash as the run';
 const EARLY = ['--at', 'function:apply', '--node', 'n2', '--gdb', 'n2'];
 
 const timesIn = (output: string) => [...output.matchAll(/n2 stands at ([\d.]+) s/g)].map(([, time]) => Number(time));
@@ -157,7 +157,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     expect(undone).toMatch(/no longer exact[\s\S]*exact again/);
     expect(undone).toContain(SAME);
     const changed = await gdbOn(folder, EARLY, [...second, 'delete', 'print (int)usleep(1000)']);
-    expect(changed).toMatch(/The replay did not have the hash of the run: you changed n2 at/);
+    expect(changed).toMatch(/The replay's events differ from the run's: you changed n2 at/);
   });
 
   inTurn(it)('waits for an editor at 127.0.0.1, which can interrupt, and turns a browser away', async () => {

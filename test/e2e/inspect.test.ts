@@ -43,7 +43,7 @@ for await (const line of createInterface({ input: process.stdin })) {
 };
 
 const SHORT = ['--seed', '1', '--rate', '20', '--time-limit', '1.5s'];
-const SAME = 'The replay had the hash of the run';
+const SAME = 'The replay had the same hash as the run';
 
 /** At night, longer than the simulator lets the harness wait. */
 const THINKING_MS = sized(0, 11_000);

@@ -121,7 +121,7 @@ describe('assay spec trace', () => {
       ['a.ndjson', './a.ndjson'],
       './a.ndjson is named twice\nName each file once: otherwise its steps would count twice.',
     ],
-    [['a.ndjson', 'runs'], 'runs is a folder: only one run is judged at a time\nName it alone.'],
+    [['a.ndjson', 'runs'], 'runs is a folder: only one run is checked at a time\nPass only that folder.'],
     [['a.ndjson', 'b.ndjson', '--system', 'raft'], '--system takes a single file\nName one file, or use --spec'],
     [['a.ndjson', '--spec', 'rft'], 'there is no specification "rft" for traces\nDid you mean "raft"?'],
     [['a.ndjson', 'b.ndjson', '--nodes', '1'], 'the trace mentions 2 nodes (a, b), more than --nodes 1\nLeave --nodes'],

@@ -57,7 +57,7 @@ describe.skipIf(await lacksTlc())('with TLC', { timeout: 300_000 }, () => {
       '1',
     ]);
     expect(all).toMatch(/^valid: no violation in 4 runs/m);
-    expect(all).toContain('Actions that no trace took: Reset.');
+    expect(all).toContain('Specification actions that occur in no trace: Reset.');
   });
 
   it('a hunt shrinks a refused step to a story, and the report has the diagnosis', async () => {

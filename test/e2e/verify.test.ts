@@ -21,7 +21,7 @@ describe('a certificate of 0b95538', () => {
     const { exitCode, stdout } = await quickAssay(folder, ['verify', 'latest']);
     expect(stdout).toMatch(/^valid: What the certificate covers is unchanged\. It does not cover every file here\./);
     expect(stdout).toContain('no hash of campaign.html, junit.xml and the report.html of 2 runs');
-    expect(stdout).toContain('2 histories judged again');
+    expect(stdout).toContain('2 histories checked again');
     expect(exitCode).toBe(0);
   });
 
@@ -83,16 +83,16 @@ describe("a vendor's results", () => {
     const { certificate, withoutPlugins, leftOut, proved } = JSON.parse(byDefault.stdout);
     expect(certificate.usersPlugins).toMatchObject([{ kind: 'system', name }]);
     expect(withoutPlugins).toHaveLength(2);
-    expect(leftOut.join()).toContain(`2 histories were not judged again (register × no faults (sim); register × kill`);
+    expect(leftOut.join()).toContain(`2 histories were not checked again (register × no faults (sim); register × kill`);
     expect(leftOut.join()).toContain(`the code of the system ${name}`);
-    expect(proved.join()).not.toContain('judged again');
+    expect(proved.join()).not.toContain('checked again');
     expect(byDefault.exitCode).toBe(0);
     expect((await quickAssay(folder, ['verify', 'latest', '--depth', 'replay'])).exitCode).toBe(2);
     expect((await quickAssay(folder, ['verify', 'latest', '--plugins', 'adaptor'])).exitCode).toBe(254);
     expect(existsSync(mark)).toBe(false);
 
     const named = await assay(folder, ['verify', 'latest', '--plugins', 'adapter', '--depth', 'replay']);
-    expect(named.stdout).toContain('✓ 2 histories judged again');
+    expect(named.stdout).toContain('✓ 2 histories checked again');
     expect(named.stdout).toContain('✓ 2 of 2 simulated runs repeated');
     expect(named.exitCode).toBe(0);
     expect(existsSync(mark)).toBe(true);

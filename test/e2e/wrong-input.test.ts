@@ -20,7 +20,7 @@ async function expectRefusal(command: string, ...flags: string[]) {
   installAssay(folder);
   const { exitCode, all } = await assay(folder, [command, 'picky', '--backend', 'sim', '--seed', '1', ...flags]);
   expect(all).toContain('Name another table.');
-  expect(all).not.toContain('The harness stopped');
+  expect(all).not.toContain('Assay stopped');
   expect(exitCode).toBe(254);
 }
 

@@ -37,7 +37,7 @@ export function afterNight(
         [...unexplained, ...entry.assumed].some((each) => looksLike(each, symptom)) ||
         tonight.listed?.some((each) => isLike(symptom, each)),
     );
-    if (isDoubted && !occurs(entry) && !entry.bug.fixed) notes.push('But the campaign had a violation like it.');
+    if (isDoubted && !occurs(entry) && !entry.bug.fixed) notes.push('But the campaign found a similar violation.');
     advance(entry, stateOf(entry, now, isDoubted), now, nights);
     return newsOf(entry, notes);
   });
@@ -123,7 +123,9 @@ function newsOf(entry: Entry, notes: string[]): BugNews {
   const reason = acceptedFor(entry.bug) ?? (isListed ? failed[0]?.knownAs : undefined);
   const verdict: Verdict = reason || bug.fixed ? 'valid' : occurs(entry) ? 'invalid' : 'unknown';
   if (bug.reason && verdict !== 'valid')
-    notes.push('Its reason ended when its schedules stopped failing. To accept it again, write a new one.');
+    notes.push(
+      'This bug is no longer accepted, because its schedules had stopped failing. To accept it again, write a new reason.',
+    );
   const [shown] = [...failed, ...entry.found.map(({ runId, examined }) => ({ runId, file: examined?.schedule.file }))];
   const schedules = bug.schedules.toSorted(
     (left, right) => Number(right.file === shown?.file) - Number(left.file === shown?.file),
@@ -140,18 +142,18 @@ function notesOf(entry: Entry): string[] {
   return [
     isClean &&
       (tries > 0
-        ? `It did not occur in ${count(tries, 'try', 'tries')} of its schedules.`
-        : 'Its schedules were not played.'),
+        ? `It did not occur in ${count(tries, 'replay')} of its schedules.`
+        : 'Its schedules were not replayed.'),
     isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
     !occurs(entry) && doubts.length > 0 && `A schedule is undecided, because ${enumerated(doubts)}.`,
     unshrunk > 0 &&
-      `${count(unshrunk, 'more violation')} of the campaign looked like it, and ${unshrunk === 1 ? 'was' : 'were'} not shrunk.`,
+      `${count(unshrunk, 'more violation')} in the campaign looked like this bug, and ${unshrunk === 1 ? 'was' : 'were'} not shrunk.`,
     occurs(entry) &&
       bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
       'It is not shrunk yet. The next campaign tries again.',
     occurs(entry) &&
       !bug.schedules.some(canProve) &&
-      'It has failed too seldom with other timings, so no replay can yet show that it is gone.',
+      'The bug reproduces too rarely with other timings, so replays cannot yet show that it is fixed.',
   ].filter((note) => typeof note === 'string');
 }
 

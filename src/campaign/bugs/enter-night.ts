@@ -74,7 +74,7 @@ export async function sumOfBugs(
 ): Promise<BugsState | undefined> {
   const states = parts.flatMap(({ bugs }) => bugs ?? []).sort((left, right) => right.at.localeCompare(left.at));
   if (!states[0] && path)
-    throw new AssayError('bad-argument', 'the shards were made without --bugs', 'Give it to each shard too.');
+    throw new AssayError('bad-argument', 'the shards were made without --bugs', 'Pass --bugs to each shard too.');
   if (!states[0] || !parts[0]) return undefined;
   const folder = await openBugFolder(path ?? states[0].folder, parts[0].system);
   const entered = states.find(({ at }) => folder.history?.nights.some((night) => night.at === at));
@@ -101,13 +101,13 @@ export async function sumOfBugs(
  */
 function requireFit({ path, schedules, history }: BugFolder, { replays, at, nights }: BugsState): void {
   if (history?.nights.at(-1)?.at === at) return;
-  const wayOut = 'Give --bugs the folder with which the campaign began.';
+  const wayOut = 'Pass the same --bugs folder that the campaign started with.';
   if (nights.length > 0 && !history)
-    throw new AssayError('bad-argument', `${path} has lost its earlier nights`, wayOut);
+    throw new AssayError('bad-argument', `${path} no longer has its list of earlier campaigns`, wayOut);
   const later = history?.nights.find((night) => night.at > at && nights.every((known) => known.at !== night.at));
   if (later) throw new AssayError('bad-argument', `${path} already has the later campaign ${later.campaign}`, wayOut);
   const lost = replays.find(({ file, conclusion }) => conclusion === 'occurs' && !schedules.has(file));
   if (!lost) return;
-  const message = `${lost.file} has failed in this campaign, but is in no bug of ${path}`;
+  const message = `${lost.file} failed in this campaign, but belongs to no bug in ${path}`;
   throw new AssayError('bad-argument', message, wayOut);
 }

@@ -28,7 +28,9 @@ export function renderCertificateText(certificate: Certificate): string {
     '',
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
-    ...(certificate.excused?.counts.length ? ['', 'Excused or not judged', ...caveatLines(certificate.excused)] : []),
+    ...(certificate.excused?.counts.length
+      ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
+      : []),
     ...(notTested.length > 0 ? ['', 'Not tested', ...notTested.map((reason) => `  ${reason}`)] : []),
     '',
     runsHeading(certificate),
@@ -124,7 +126,7 @@ function rowsOf(certificate: Certificate): Row[] {
 
 /** The heading of the list of runs: "Runs", or a longer one if the list is incomplete. */
 function runsHeading({ runs, totals }: Certificate): string {
-  return runs.length < totals.runs ? 'Listed runs, without repeated ones and varied ones that found nothing' : 'Runs';
+  return runs.length < totals.runs ? 'Runs, except repeated runs and randomized runs that found nothing' : 'Runs';
 }
 
 function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {

@@ -17,7 +17,7 @@ const filesSchema = z.record(z.string(), sha256Schema);
 
 const runFolderSchema = z.object({
   id: z.string().describe("Name of the run's folder, next to the campaign's."),
-  files: filesSchema.describe('SHA-256 of each file but the report.'),
+  files: filesSchema.describe('SHA-256 of each file except the report.'),
   report: sha256Schema
     .optional()
     .describe('SHA-256 of the report. `assay report` may replace it by another of the same run.'),
@@ -35,7 +35,7 @@ export const certificateSchema = z
       .array(z.string())
       .optional()
       .describe(
-        "What weakens the verdict: violations that only the nodes' status shows or that did not repeat, excused findings, warnings, and checks that judged nothing.",
+        "What weakens the verdict: violations that only the nodes' status shows or that did not repeat, findings not counted as violations, warnings, and checks that were skipped.",
       ),
     campaign: z.string().describe("Name of the campaign's folder."),
     command: z.string().describe('The command that repeats the campaign, with all options and the seed.'),
@@ -43,20 +43,20 @@ export const certificateSchema = z
     versions: z
       .record(z.string(), z.array(z.string()))
       .describe(
-        'Versions of Assay, Node and the machine; in Docker also of the engine and the image; of the server if its status or its log tells it.',
+        "Versions of Assay, Node and the operating system. Docker runs add the engine and the image. The server's version is included if its status or log reports it.",
       ),
     totals: z.object({
       runs: countSchema.describe(
-        'Every run that was made: those in `runs`, those in `replaced`, and short varied runs that left no folder. Without `tally`, only those in `runs`.',
+        'Every run that was made: those in `runs`, those in `replaced`, and short randomized runs that left no folder. Without `tally`, only those in `runs`.',
       ),
-      valid: countSchema.describe('Of these, the valid ones.'),
-      invalid: countSchema.describe('Those with a violation.'),
-      unknown: countSchema.describe('The inconclusive ones. A valid campaign may have some: `tally` says why.'),
+      valid: countSchema.describe('Number of valid runs.'),
+      invalid: countSchema.describe('Number of runs with a violation.'),
+      unknown: countSchema.describe('Number of inconclusive runs. A valid campaign may have some: `tally` says why.'),
       operations: countSchema.describe(
-        'Operations of the valid and invalid runs. Without `backends`, of those in `runs`.',
+        'Operations of the valid and invalid runs. If `backends` is absent, only the runs in `runs` are counted.',
       ),
-      acknowledged: countSchema.describe('Of these, the ones that succeeded.'),
-      acknowledgedUnderFaults: countSchema.describe('Those that succeeded while a fault was in force.'),
+      acknowledged: countSchema.describe('Number of operations that succeeded.'),
+      acknowledgedUnderFaults: countSchema.describe('Number of operations that succeeded while a fault was active.'),
     }),
     tally: z
       .array(
@@ -65,11 +65,11 @@ export const certificateSchema = z
           role: z
             .enum(['required', 'drawn', 'replaced'])
             .describe(
-              '`required`: the campaign is valid only if these runs are. `drawn`: a random sample, whose runs may be unknown unless the harness failed. `replaced`: each was repeated.',
+              '`required`: the campaign is valid only if these runs are. `drawn`: randomized runs, which may be unknown unless Assay itself failed. `replaced`: each was repeated.',
             ),
           runs: countSchema,
           reason: z.enum(REASONS).optional().describe('Why the runs are unknown.'),
-          checker: z.string().optional().describe('The checker that said so.'),
+          checker: z.string().optional().describe('The checker that reported this reason.'),
         }),
       )
       .optional()
@@ -86,7 +86,9 @@ export const certificateSchema = z
       )
       .optional()
       .describe("Each backend's share of `totals`, and of the confirmed faults."),
-    excused: caveatsSchema.optional().describe('What all runs excused, warned of or did not judge.'),
+    excused: caveatsSchema
+      .optional()
+      .describe('Findings not counted as violations, warnings and skipped checks, over all runs.'),
     faults: z
       .array(z.object({ kind: z.string(), injected: countSchema, confirmed: countSchema, acknowledged: countSchema }))
       .describe(
@@ -115,9 +117,12 @@ export const certificateSchema = z
             .describe('SHA-256 of all events of a simulated run, which a replay gives again.'),
         }),
       )
-      .describe('The runs that have folders, but those that were repeated.'),
+      .describe('The runs that have folders, except those in `replaced`.'),
     replaced: z.array(runFolderSchema).optional().describe('Inconclusive runs that were repeated.'),
-    examples: z.array(runFolderSchema).optional().describe('Runs that were stored only for `excused`.'),
+    examples: z
+      .array(runFolderSchema)
+      .optional()
+      .describe('Runs that were stored only as examples of the findings in `excused`.'),
     files: filesSchema.describe("SHA-256 of the campaign's own files."),
     pages: filesSchema
       .optional()

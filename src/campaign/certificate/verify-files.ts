@@ -24,7 +24,7 @@ export function checkPages(certificate: Certificate, folder: string, remarks: Re
     else if (comparison === 'changed') remarks.changes.push(`${name} is not the page of this certificate.`);
     else
       remarks.uncovered.push(
-        `${name} has the words of the certificate. ${NO_HASH} its layout, which could hide or add words.`,
+        `${name} has the same text as the certificate. ${NO_HASH} its layout, which could hide or add words.`,
       );
   }
   if (same.length > 0) remarks.proved.push(unchanged(same));

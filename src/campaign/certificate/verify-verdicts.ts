@@ -40,7 +40,7 @@ export async function checkVerdicts(
   let inconclusive = 0;
   for (const [index, run] of runs.entries()) {
     signal.throwIfAborted();
-    onProgress?.(`judging ${index + 1} of ${runs.length}: ${run.title}`);
+    onProgress?.(`checking ${index + 1} of ${runs.length}: ${run.title}`);
     const folder = new RunFolder(join(results, run.id));
     try {
       const record = await folder.readRecord();
@@ -71,12 +71,12 @@ export async function checkVerdicts(
       if (await hasSameEvents(run, record, options, remarks)) same.repeated++;
     } catch (error) {
       if (!(error instanceof AssayError) || signal.aborted) throw error;
-      remarks.unchecked.push(`${run.id} cannot be judged again: ${error.message}.`);
+      remarks.unchecked.push(`${run.id} cannot be checked again: ${error.message}.`);
     }
   }
 
   if (same.judged > 0) {
-    remarks.proved.push(`${count(same.judged, 'history', 'histories')} judged again, with the same verdicts.`);
+    remarks.proved.push(`${count(same.judged, 'history', 'histories')} checked again, with the same verdicts.`);
   }
   if (same.repeated > 0) {
     remarks.proved.push(
@@ -87,12 +87,12 @@ export async function checkVerdicts(
   if (lacking.size > 0) (repeats ? remarks.unchecked : remarks.leftOut).push(notJudged(withoutPlugins, [...lacking]));
   if (inconclusive > 0) {
     remarks.leftOut.push(
-      `${count(inconclusive, 'history was', 'histories were')} not judged again, because the verdict was unknown.`,
+      `${count(inconclusive, 'history was', 'histories were')} not checked again, because the verdict was unknown.`,
     );
   }
   if (withoutTrace > 0) {
     remarks.leftOut.push(
-      `The nodes' traces of ${count(withoutTrace, 'run')} were not stored, so the nodes' steps were not judged again. With --depth replay, Assay repeats these runs and compares all events.`,
+      `The nodes' traces of ${count(withoutTrace, 'run')} were not stored, so the nodes' steps were not checked again. With --depth replay, Assay repeats these runs and compares all events.`,
     );
   }
   return withoutPlugins.map(({ id }) => id);
@@ -114,7 +114,7 @@ function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): s
   const titles = runs.slice(0, MAX_TITLES).map(({ title }) => title);
   const more = runs.length > MAX_TITLES ? `; ${grouped(runs.length - MAX_TITLES)} more, which --json lists` : '';
   return (
-    `${count(runs.length, 'history was', 'histories were')} not judged again (${titles.join('; ')}${more}). ` +
+    `${count(runs.length, 'history was', 'histories were')} not checked again (${titles.join('; ')}${more}). ` +
     `That requires the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
   );
 }
@@ -134,7 +134,7 @@ async function hasSameVerdict(
   const { verdict } = await checkFile(folder.file(history), { catalogue, budgetMs });
   if (verdict === run.verdict) return true;
   if (verdict === 'unknown' || (lacksTrace(run, record) && verdict === 'valid')) {
-    unchecked.push(`${run.id} was ${run.verdict}. Judged again, its history gives no verdict.`);
+    unchecked.push(`${run.id} was ${run.verdict}, but checking its history again gives no verdict.`);
   } else changes.push(`${run.id} was certified as ${run.verdict}, but its history is ${verdict}.`);
   return false;
 }

@@ -102,7 +102,7 @@ export function compareCourse(steps: readonly Step[], course: Course, byRole = f
   const sentences = losses.slice(0, MOST_FILES).map(({ sentence }) => sentence);
   if (losses.length > 0 && !isCutElsewhere) sentences.push('So the program now syncs sooner, or writes later.');
   if (losses.length === 0 && steps.some(({ lost = [] }) => lost.length > 0))
-    sentences.push('The power failures cut the files as before.');
+    sentences.push('The power failures truncated the files as in the failing run.');
   const how = describeMet(last.step.met, last.event, course);
   return { isReached: true, isPlayed: true, how, losses: sentences, isCutElsewhere };
 }
@@ -130,7 +130,7 @@ function missed({ fault, at }: Step, course: Course): string {
 function otherLeader({ step: { met }, event }: Struck, course: Course): string | undefined {
   const leader = course.leaders.at(beganUsOf(event));
   if (met.leader === undefined || leader === met.leader) return undefined;
-  return `at ${describeEvent(event, course)}, ${leader ?? 'no node'} led, not ${met.leader}`;
+  return `at ${describeEvent(event, course)}, ${leader ?? 'no node'} was the leader instead of ${met.leader}`;
 }
 
 /** If the leader had changed since the fault before, there must have been an election. Any node may win it. */
@@ -175,13 +175,18 @@ function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, course: Cour
     const now = lossOfFile(course.lostAt(timeUs, hit).map(aimAt), before);
     const [start, file] = [`At ${showTime(timeUs)}, ${hit}`, posix.basename(before.path)];
     if (!('bytes' in before))
-      return now ? [] : { sentence: `${start} kept the ${before.step} of ${file}, which it had lost.`, isSpared: true };
+      return now
+        ? []
+        : {
+            sentence: `${start} kept the ${before.step} of ${file}, which it lost in the failing run.`,
+            isSpared: true,
+          };
     const bytes = now && 'bytes' in now ? now.bytes : 0;
     if (now && 'bytes' in now && (before.from === undefined ? bytes === before.bytes : now.from === before.from))
       return [];
     const amount = now && 'bytes' in now ? describeBytes(now) : 'nothing';
     return {
-      sentence: `${start} lost ${amount} of ${file}, and before ${describeBytes(before)}.`,
+      sentence: `${start} lost ${amount} of ${file}; in the failing run it lost ${describeBytes(before)}.`,
       isSpared: bytes === 0,
     };
   });
@@ -193,13 +198,13 @@ function describeBytes({ bytes, from }: AimedBytes): string {
 
 function describeMet({ leader, done = [], underWay = [] }: Met, event: FaultEvent, course: Course): string {
   const states = [
-    ...(leader === undefined ? [] : [`${leader} led`]),
+    ...(leader === undefined ? [] : [`${leader} was the leader`]),
     ...done.slice(-1).map((atUs) => `${describeOperation(atUs, course)} had succeeded`),
     ...underWay.slice(-1).map((atUs) => `${describeOperation(atUs, course)} was under way`),
   ];
   return states.length > 0
     ? `at ${describeEvent(event, course)}, ${enumerated(states)}`
-    : `${describeEvent(event, course)} came`;
+    : `${describeEvent(event, course)} was injected`;
 }
 
 function describeEvent(event: FaultEvent, course: Course): string {

@@ -40,7 +40,7 @@ export function tryOf(record: RunRecord, course: Course, failure: Failure): Try 
   const comparison = schedule && compareCourse(stepsFor(schedule), course, schedule.firstLeader !== undefined);
   if (!comparison || (comparison.isReached && !comparison.isCutElsewhere))
     return { outcome: 'passed', ...(other && { other }) };
-  const why = comparison.isReached ? 'a power failure cut a file elsewhere' : comparison.how;
+  const why = comparison.isReached ? 'a power failure truncated a file at a different offset' : comparison.how;
   return { outcome: comparison.isPlayed ? 'diverted' : 'missed', why, ...(other && { other }) };
 }
 

@@ -56,13 +56,13 @@ export async function requireTraitors(
   const obstacle = obstacleToTraitors(byzantine, catalogue);
   if (obstacle) throw new AssayError('unsupported', `--with-traitors is not possible: ${obstacle}`);
   if (!areGuests(system, traits)) {
-    const message = `--with-traitors is for programs in the simulator, and a hunt of ${system.name} has traitors anyway`;
+    const message = `--with-traitors is only for programs in the simulator; a hunt of ${system.name} already includes traitors`;
     throw new AssayError('unsupported', message, 'Leave it out.');
   }
   if (nodes - withTraitors >= 2) return;
   throw new AssayError(
     'bad-argument',
-    `--with-traitors ${withTraitors} leaves fewer than two of ${nodes} nodes honest, so twins have no two sides`,
+    `--with-traitors ${withTraitors} leaves fewer than two of ${nodes} nodes honest, but a traitor and its twin each need an honest node to talk to`,
     `Give --nodes ${withTraitors + 2} or more.`,
   );
 }

@@ -40,9 +40,10 @@ export async function scheduleFor(
     const reason = whyNot(fault, abilities);
     if (reason !== undefined) changes.add(`The fault ${fault.kind} is left out: ${reason}.`);
     if (reason !== undefined) return [];
-    if (at && !hasThreads(abilities)) changes.add(`The fault ${fault.kind} waits for no function: ${NO_FUNCTIONS}.`);
+    if (at && !hasThreads(abilities))
+      changes.add(`The fault ${fault.kind} is injected without waiting for its function: ${NO_FUNCTIONS}.`);
     if (fault.kind === 'cut' && breaksEarly(fault) && !abilities.reset.able) {
-      changes.add('A cut breaks no connection early: the real kernel decides that.');
+      changes.add('Partitions do not force connections to break early: the real kernel decides when they break.');
       return [{ ...scheduled, fault: { kind: 'cut', links: fault.links } as const }];
     }
     if (!damagesFiles(fault) || traitsOf(backendName, catalogue).virtualTime) return [scheduled];

@@ -253,14 +253,14 @@ export function whyGivenUp(
   why: Unfinished | undefined,
 ): string | undefined {
   if (!best) {
-    const reason = why === 'budget' ? 'its time ended before any schedule had shown' : 'no schedule showed';
+    const reason = why === 'budget' ? 'time ran out before any schedule showed' : 'no schedule showed';
     return `Shrinking gave up: ${reason} the failure again.`;
   }
   if (best.failure.rule !== wanted.rule) return describeRelated(wanted, best.failure);
   const { options, record } = best;
   if (record.options.recoveryMs !== options.recoveryMs) {
     const waited = formatDuration(usFromMs(record.options.recoveryMs));
-    return `Shrinking gave up before it had confirmed its smallest run, which got only ${waited} to recover. Its replay gets the whole time.`;
+    return `Shrinking gave up before it had confirmed its smallest run, which got only ${waited} to recover. A replay allows the full recovery time.`;
   }
   if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;

@@ -41,8 +41,12 @@ export function isBugFolder(path: string): boolean {
  */
 export async function readBugFolder(path: string): Promise<BugFolder> {
   if (path === '' || (existsSync(path) && !isFolder(path)))
-    throw new AssayError('bad-argument', `--bugs needs a folder, and "${path}" is none`, 'For a file, use --known.');
-  if (isBug(path)) throw new AssayError('bad-argument', `${path} is a single bug`, 'Give --bugs the folder above it.');
+    throw new AssayError(
+      'bad-argument',
+      `--bugs needs a folder, and "${path}" is not a folder`,
+      'For a file, use --known.',
+    );
+  if (isBug(path)) throw new AssayError('bad-argument', `${path} is a single bug`, 'Pass its parent folder to --bugs.');
   return await read(path, existsSync(path) ? namesIn(path) : []);
 }
 

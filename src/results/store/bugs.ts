@@ -51,7 +51,7 @@ const bugScheduleSchema = z.object({
 
 /** `NAME/bug.json` */
 export const bugFileSchema = z.strictObject({
-  format: z.literal(1, 'is that of a newer version of Assay'),
+  format: z.literal(1, 'is from a newer version of Assay'),
   state: z.enum(BUG_STATES),
   firstSeen: momentSchema,
   lastSeen: momentSchema,

@@ -55,7 +55,6 @@ export function describeCalibration({ startMs, restartMs, electionMs, answerMs, 
     ...time('answers', answerMs),
     ...(rate === undefined ? [] : [`sustains ${grouped(rate)} operations a second`]),
   ];
-  if (figures.length === 0)
-    return 'Calibration: nothing could be measured, so the runs have default limits and faults.';
-  return `Calibration: the cluster ${enumerated(figures)}.`;
+  if (figures.length === 0) return 'No timings could be measured, so the runs use default limits and faults.';
+  return `Measured timings: the cluster ${enumerated(figures)}.`;
 }

@@ -9,12 +9,18 @@ const caveatCountSchema = z.object({
   message: z
     .string()
     .optional()
-    .describe("Without numbers, addresses and nodes. Absent for a caveat, and for a reason's further messages."),
+    .describe(
+      "The message without numbers, addresses and nodes. Absent for a caveat, and in the row that sums up a reason's remaining messages.",
+    ),
   times: z.number().int().positive(),
-  runs: z.number().int().positive().describe('In the row of further messages, a run counts once for each.'),
+  runs: z
+    .number()
+    .int()
+    .positive()
+    .describe('Number of runs. In the row that sums up the remaining messages, a run counts once for each message.'),
   example: z
     .object({ title: z.string(), summary: z.string(), replay: z.string().optional(), runId: z.string().optional() })
-    .describe('The first of these runs that was stored, or else the first.'),
+    .describe('The first of these runs that was stored. If none was stored, the first run.'),
 });
 
 /** What the verdict of some runs leaves out: marked findings, warnings, and checks that judged nothing. */

@@ -51,7 +51,7 @@ export function refuseConflict(file: string, text: string): void {
   const offset = text.search(/^(<{7}|>{7})(\s|$)/m);
   if (offset < 0) return;
   const message = `${file} has a merge conflict, in line ${text.slice(0, offset).split('\n').length}`;
-  throw new AssayError('bad-file', message, 'Keep one of its two sides.');
+  throw new AssayError('bad-file', message, 'Resolve the conflict by keeping one side.');
 }
 
 /** Where each value of valid JSON begins, by its path: `failures.0.rule`. */

@@ -131,7 +131,7 @@ const scheduledOperationSchema = z
   })
   .refine(({ number, operation }) => (number === undefined) !== (operation === undefined), {
     path: ['number'],
-    message: 'must be given, or else "operation", but not both',
+    message: 'exactly one of "number" and "operation" is required',
   });
 
 /** A test command, by `TEMPLATE/FILE`. One without a time starts as soon as its prefix allows. Default: any machine that has it. */
@@ -156,7 +156,7 @@ export const scheduleSchema = z.strictObject({
     .refine((all) => {
       const [times, numbers] = [all.map(({ atUs }) => atUs), all.flatMap(({ number }) => number ?? [])];
       return isRising(times, 0) && isRising(numbers, 1);
-    }, 'must be in the order of time, with rising numbers')
+    }, 'must be sorted by time, with increasing numbers')
     .optional(),
   /** The test commands to run. Each waits for its time, and until its prefix allows it. Absent: the seed draws them. */
   commands: z.array(scheduledCommandSchema).optional(),

@@ -8,7 +8,7 @@ const USES = {
   /** Operations and faults, and the recovery after each episode. */
   load: 'load',
   /** Everything in a run after its last fault: recovery, final reads and the last phase. */
-  rest: 'rest',
+  rest: 'quiet periods',
   /** Judging a run. Records of older versions count that as `assay`. */
   checks: 'checks',
   repeats: 'repeats',

@@ -48,8 +48,8 @@ function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): s
   const enters = describeEntry(begin.at);
   if (!stallsThread(fault))
     return phase === 'inject' ? `${words}, as ${words?.startsWith(`${node} `) ? 'it' : node} ${enters}` : words;
-  if (phase === 'heal') return `${node} goes on in ${name}`;
-  return `${node} is held${end ? ` for ${formatDuration(end.timeUs - begin.timeUs)}` : ''} as it ${enters}`;
+  if (phase === 'heal') return `${node} resumes in ${name}`;
+  return `a thread of ${node} is paused${end ? ` for ${formatDuration(end.timeUs - begin.timeUs)}` : ''} as it ${enters}`;
 }
 
 function explainBreaks(fault: Fault): string {
@@ -71,7 +71,7 @@ function wordsFor(fault: Fault): Words {
       return [`${they('loses', 'lose')} power`, restart];
     case 'pause':
       if (fault.oneThread)
-        return [`${they('has', 'have')} one thread stalled`, `${they('lets', 'let')} that thread go on`];
+        return [`${they('has', 'have')} one thread paused`, `${they('resumes', 'resume')} that thread`];
       return [
         `${they('is', 'are')} paused`,
         `${they('resumes', 'resume')}${fault.requestsFirst ? ", with clients' requests first" : ''}`,
@@ -145,8 +145,8 @@ function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: '
 const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
   reorder: 'unsynced overwrites may survive out of order',
   sectors: 'unsynced overwrites may survive in some of their sectors',
-  names: 'names in a folder that was not synced may revert',
-  'recent-names': "names that have changed since the journal's last commit may revert",
+  names: 'file creations, renames and removals in an unsynced folder may be undone',
+  'recent-names': 'recent file creations, renames and removals may be undone',
   appends: 'unsynced appends may be torn anywhere, as POSIX allows',
   unsynced: 'all unsynced writes are lost',
   backlog: 'missed messages arrive right after the restart',

@@ -126,7 +126,7 @@ export class Storyteller {
       ({ phase, timeUs, beganUs = timeUs }) => phase === 'inject' && beganUs >= faultUs && beganUs <= endUs,
     );
     const kinds = enumerated([...new Set(later.map(({ fault }) => fault.kind))]);
-    const stuck = `the cluster has served nobody for ${formatDuration(faultUs - fromUs)} without a fault`;
+    const stuck = `the cluster has served no client for ${formatDuration(faultUs - fromUs)} without a fault`;
     const faults = `${count(later.length, 'later fault')} (${kinds}) ${later.length === 1 ? 'is' : 'are'} left out here`;
     return { timeUs: faultUs, text: `${stuck}, so ${faults}` };
   }

@@ -47,8 +47,10 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): Che
   const undeclared = checkers.filter((checker) => classOf(checker) === undefined).map(({ name }) => name);
   const summary = [
     `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}.`,
-    `${isStuck ? 'Apart from that, it' : 'It'} was judged for safety alone.`,
-    ...(undeclared.length > 0 ? [`Left out, because no \`class\` is declared: ${enumerated(undeclared)}.`] : []),
+    `${isStuck ? 'Apart from that, it' : 'It'} was checked only for safety.`,
+    ...(undeclared.length > 0
+      ? [`These checkers were skipped, because they declare no \`class\`: ${enumerated(undeclared)}.`]
+      : []),
     ...(isStuck ? [] : unconfirmed.map(({ summary }) => `Only the whole run can confirm this: ${summary}`)),
   ].join(' ');
   return [{ checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } }];

@@ -129,7 +129,7 @@ function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Findin
 /**
  * The cause given for a run that ended early. No checker is named, because the early end is what left them undecided.
  */
-export const STOPPED = 'the harness stopped';
+export const STOPPED = 'Assay stopped';
 
 /** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
 export function causeNameOf({ verdict, checks, error }: Judged): string | undefined {
@@ -202,7 +202,7 @@ export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => 
 /** One sentence, from the first line of the error's message. */
 export function describeError({ code, message }: NonNullable<RunRecord['error']>): string {
   const [firstLine = ''] = message.split('\n', 1);
-  return `${isWrongInput({ code }) ? 'It cannot run as given' : 'The harness stopped'}: ${firstLine.replace(/[.\s]+$/, '')}.`;
+  return `${isWrongInput({ code }) ? 'It cannot run as given' : 'Assay stopped'}: ${firstLine.replace(/[.\s]+$/, '')}.`;
 }
 
 function capital(text: string): string {
@@ -214,7 +214,7 @@ export function describeComeback({ failed, runs }: { readonly failed: number; re
   const often = `The failure came back in ${failed} of ${count(runs, 'repetition')}.`;
   return failed > 0
     ? often
-    : `${often} That does not refute it: in real time it depends on timing, and the first run keeps its history.`;
+    : `${often} The violation still counts: outside the simulator it depends on timing, and the first run's history is kept as evidence.`;
 }
 
 /**

@@ -53,8 +53,8 @@ export function describeKnown(entry: KnownState['failures'][number], campaign: C
   ];
   const near = seen.find(({ rule }) => distance(rule.toLowerCase(), entry.rule.toLowerCase()) <= 2);
   const advice = near
-    ? `${nameOf(near)} (${near.checker}) did: is the entry meant for that?`
-    : 'that does not show that it is fixed, which `--bugs` can tell';
+    ? `${nameOf(near)} (${near.checker}) did occur: is the entry meant for that failure?`
+    : 'this does not prove a fix. To track fixes, use `--bugs`';
   return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; ${advice}`;
 }
 

@@ -22,12 +22,12 @@ export function markOf({ verdict, caveat, summary }: Omit<Check, 'checker'>): Ma
   return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
 }
 
-/** What a valid verdict does not cover: "Warning of reported-status: …", "Not judged, or only in part: catch-up." */
+/** What a valid verdict does not cover: "Warning from reported-status: …", "Not checked, or only in part: catch-up." */
 export function describeCaveats(checks: readonly Check[]): string[] {
   const having = (mark: Mark) => checks.filter((check) => markOf(check) === mark);
   const unjudged = having('not-judged').map(({ checker }) => checker);
   return [
-    ...having('warning').map(({ checker, summary }) => `Warning of ${checker}: ${summary}`),
-    ...(unjudged.length > 0 ? [`Not judged, or only in part: ${enumerated(unjudged)}.`] : []),
+    ...having('warning').map(({ checker, summary }) => `Warning from ${checker}: ${summary}`),
+    ...(unjudged.length > 0 ? [`Not checked, or only in part: ${enumerated(unjudged)}.`] : []),
   ];
 }

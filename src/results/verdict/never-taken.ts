@@ -15,5 +15,7 @@ export function neverTakenInAll(lists: readonly (readonly string[] | undefined)[
 }
 
 export function describeNeverTaken({ neverTaken = [] }: Pick<CampaignRecord, 'neverTaken'>): string | undefined {
-  return neverTaken.length === 0 ? undefined : `Actions that no trace took: ${enumerated(neverTaken)}.`;
+  return neverTaken.length === 0
+    ? undefined
+    : `Specification actions that occur in no trace: ${enumerated(neverTaken)}.`;
 }

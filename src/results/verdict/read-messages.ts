@@ -30,7 +30,9 @@ export function describeReadings({ search }: Pick<CampaignRecord, 'search'>): st
   if (search?.messages === undefined) return undefined;
   const { read, unread, lacked } = search.messages;
   if (read === 0)
-    return `In no run could the nodes' messages be read as Raft's, so Raft's rules were not checked. ${lacked}`;
-  const checked = `The nodes' messages were read as Raft's, and checked, in ${grouped(read)} of ${count(read + unread, 'run')}.`;
-  return unread === 0 ? checked : `${checked} In ${unread === 1 ? 'the other' : 'one of the others'}: ${lacked}`;
+    return `Assay could not decode the nodes' messages as Raft messages in any run, so Raft's rules were not checked. ${lacked}`;
+  const checked = `The nodes' messages were decoded as Raft messages and checked in ${grouped(read)} of ${count(read + unread, 'run')}.`;
+  return unread === 0
+    ? checked
+    : `${checked} In ${unread === 1 ? 'the other run' : 'one of the other runs'}: ${lacked}`;
 }

@@ -22,7 +22,7 @@ export type Effect = 'excused' | 'unproven' | 'doubted' | 'consequence';
 
 export interface Reason {
   readonly effect: Effect;
-  /** Continues "Excused because …". */
+  /** Continues "Not counted as a violation because …". */
   readonly because: string;
   /** Why a doubted check is unknown. Default: `undecided`. */
   readonly doubt?: DoubtReason;
@@ -55,17 +55,17 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   shutdown: { effect: 'excused', because: 'the run was stopping the nodes' },
   traitor: { effect: 'excused', because: 'the node was a traitor' },
   'node-taken-away': { effect: 'excused', because: "a fault was killing or removing the command's node" },
-  'companion-exit': { effect: 'unproven', because: 'a companion may give up without a bug' },
-  restarted: { effect: 'excused', because: 'the command gave up during its start, and has a policy to restart' },
+  'companion-exit': { effect: 'unproven', because: 'an auxiliary machine may exit without a bug' },
+  restarted: { effect: 'excused', because: 'the command exited during startup, and has a restart policy' },
   'ended-from-outside': { effect: 'doubted', because: 'the node lacked memory or space, or was killed from outside' },
   'never-ready': { effect: 'doubted', because: 'the node never answered, so its command may be wrong' },
   'broken-assertion': { effect: 'consequence', because: 'a broken assertion made the program stop' },
 
   // Replicas
   'lossy-design': { effect: 'excused', because: 'the adapter says that the system may lose data under these faults' },
-  unsynced: { effect: 'excused', because: 'the node had had no time to store what it lost' },
+  unsynced: { effect: 'excused', because: 'the node had no time to store the data that it lost' },
   unacknowledged: { effect: 'unproven', because: 'the node may never have acknowledged what it lost' },
-  'unrepeated-digest': { effect: 'unproven', because: 'an index and its digest may have been read apart' },
+  'unrepeated-digest': { effect: 'unproven', because: 'an index and its digest may have been read at different times' },
   'odd-status': { effect: 'unproven', because: "a field of the adapter's status seems to mean something else" },
 
   // Traces and histories
@@ -77,7 +77,10 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   unhealed: { effect: 'doubted', because: 'a fault may not have been healed' },
   'lasting-fault': { effect: 'unproven', because: 'an earlier fault or crash may still have had an effect' },
   'no-promise': { effect: 'unproven', because: 'the system promises no such time limit' },
-  'other-node-served': { effect: 'unproven', because: 'a node that the clients had not asked did serve' },
+  'other-node-served': {
+    effect: 'unproven',
+    because: 'another node, which the clients had not asked, was serving requests',
+  },
 
   // Whole runs and campaigns
   'cut-off': {

@@ -111,7 +111,7 @@ export function byReason(tally: Tally): { readonly reason: Doubt['reason']; read
     .sort((left, right) => right.runs - left.runs);
 }
 
-/** "3 with too little evidence, 1 with a failed probe" */
+/** "3 with too little evidence, 1 cut off" */
 export function describeReasons(tally: Tally): string {
   return byReason(tally)
     .map(({ reason, runs }) => `${grouped(runs)} ${REASON_WORDS[reason]}`)
@@ -147,7 +147,5 @@ function describeRepeated(tally: Tally): string {
 export function describeStop(campaign: CampaignRecord): string {
   const { progress } = campaign;
   if (progress === undefined) return `after ${count(runsIn(tallyOf(campaign)), 'run')}`;
-  return progress.of > progress.done
-    ? `with ${count(progress.of - progress.done, 'run')} still to make`
-    : 'before its end';
+  return progress.of > progress.done ? `with ${count(progress.of - progress.done, 'run')} remaining` : 'before its end';
 }

@@ -17,7 +17,7 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
   return [
     trigger && `It occurred ${count(seen.times, 'time')}, each time with ${trigger}.`,
     known?.with &&
-      `It is known only with ${enumerated(known.with)}, and came without. If it is the same bug, remove "with" from its entry.`,
+      `This failure is listed as known only with ${enumerated(known.with)}, but occurred without that. If it is the same bug, remove "with" from its entry.`,
     alsoFound.length > 0 &&
       `Its first run also had ${names}, which may be ${alsoFound.length === 1 ? 'a consequence' : 'consequences'}.`,
   ].filter((sentence) => typeof sentence === 'string');
@@ -25,7 +25,7 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
 
 /** Names a failure that is counted under another. */
 export function describeSign(sign: FoundFailure, cause: FoundFailure): string {
-  return `Counted with it: ${nameOf(sign)} (${sign.checker}) in ${count(sign.runs, 'run')}. No run had that without ${nameOf(cause)}.`;
+  return `Counted as the same failure: ${nameOf(sign)} (${sign.checker}) in ${count(sign.runs, 'run')}. It never occurred without ${nameOf(cause)}.`;
 }
 
 /** "To find other failures, the hunt left restart out of 12 runs." Undefined if nothing was. */

@@ -20,7 +20,9 @@ export function stateOf(tally: AssertionTally): AssertionState {
 /** Names what the program asks for, and no run has done. */
 export function describeGaps(all: readonly AssertionTally[], predicate = ''): string | undefined {
   const gaps = all.filter((tally) => stateOf(tally).startsWith('never'));
-  return gaps.length > 0 ? `Gaps, which the verdict does not cover: ${named(gaps)}${predicate}.` : undefined;
+  return gaps.length > 0
+    ? `Untested assertions, which the verdict does not cover: ${named(gaps)}${predicate}.`
+    : undefined;
 }
 
 /** How many assertions of a campaign held, which ones are gaps, and which were excused. */
@@ -28,17 +30,19 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
   if (all === undefined) return undefined;
   const counts = ASSERTION_STATES.flatMap((state) => {
     const { length } = all.filter((each) => stateOf(each) === state);
-    return length > 0 ? `${grouped(length)} ${state}` : [];
+    return length > 0 ? `${grouped(length)} ${state === 'excused' ? 'not counted as broken' : state}` : [];
   });
   const excused = all.filter(({ wasExcused }) => wasExcused > 0);
   const undeclared = all.filter(({ isDeclared }) => !isDeclared).length;
   return [
     `The program reported ${count(all.length, 'assertion')}: ${counts.join(', ')}.`,
     describeGaps(all),
-    excused.length > 0 && `Excused where they only reported an injected error of the disk: ${named(excused)}.`,
-    all.length >= MOST_ASSERTIONS && 'The list is full, and takes only broken ones: keep values out of the messages.',
+    excused.length > 0 &&
+      `Not counted as violations where they only reported an injected disk error: ${named(excused)}.`,
+    all.length >= MOST_ASSERTIONS &&
+      'The list of assertions is full, so only broken assertions are still added. Keep changing values out of assertion messages.',
     undeclared > 0 &&
-      `It does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot know of others that were never reached.`,
+      `The program does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot know of others that were never reached.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -4,10 +4,10 @@ import { BUG_STATES, type BugMoment, type BugNews, type BugsState, type Night, s
 import { nameOf } from '../verdict/failure.js';
 
 const NEEDS: Readonly<Record<string, string>> = {
-  isolation: 'a cut or a pause',
+  isolation: 'a partition or a pause',
   restart: 'a restart',
   power: 'a power failure',
-  stall: 'a held thread',
+  stall: 'a paused thread',
   delay: 'late messages',
   'disk-error': 'a failing disk',
   'disk-slow': 'a slow disk',
@@ -43,7 +43,7 @@ export function describeBugChanges(bugs: BugsState): string {
   if (old.length > 0) parts.push(`${old.length} still fixed${unplayed > 0 ? ` (${unplayed} not replayed)` : ''}`);
   // Beside a bug that fails the campaign, these are mostly its consequences.
   if (bugs.unexplained.length > 0 && shown.every(({ verdict }) => verdict !== 'invalid'))
-    parts.push(`${count(bugs.unexplained.length, 'violation')} without an entry`);
+    parts.push(`${count(bugs.unexplained.length, 'violation')} not assigned to a bug`);
   return parts.join(', ') || 'none';
 }
 
@@ -65,16 +65,19 @@ export function describeBug(news: BugNews, { news: all }: BugsState): string[] {
   if (fixed) seen.push(`fixed ${describeMoment(fixed)}`);
   return [
     reason && `Accepted: ${reason.replace(/(?<![.!?])$/, '.')}`,
-    `It shows as ${symptoms.join('; ')}.${symptomsOf(news).length > 1 ? ' That these have one cause is inferred.' : ''}`,
-    parts.length > 0 && `It is shown as one with ${enumerated(parts)}. That is inferred: one change fixed them.`,
-    splitFrom && `It was split from ${splitFrom}. That is inferred: a change fixed only these schedules.`,
+    `It shows as ${symptoms.join('; ')}.${symptomsOf(news).length > 1 ? ' Assay infers that these have the same cause.' : ''}`,
+    parts.length > 0 &&
+      `It is grouped with ${enumerated(parts)}. Assay infers that they are one bug, because one change fixed them.`,
+    splitFrom &&
+      `It was split from ${splitFrom}. Assay infers that it is a separate bug, because a change fixed only these schedules.`,
     `${seen.join(', ')}.`,
     ...notes,
   ].filter((sentence) => typeof sentence === 'string');
 }
 
 export function describeUnexplained({ unexplained, wasInvalid }: BugsState): string | undefined {
-  if (unexplained.length > 0) return `These violations were not shrunk, and have no entry: ${enumerated(unexplained)}.`;
+  if (unexplained.length > 0)
+    return `These violations were not shrunk, and are not assigned to a bug: ${enumerated(unexplained)}.`;
   return wasInvalid ? 'The campaign had found a bug before it was resumed.' : undefined;
 }
 

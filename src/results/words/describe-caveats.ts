@@ -6,19 +6,19 @@ import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
 import { type Effect, REASONS } from '../verdict/reasons.js';
 
 const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
-  excused: 'Excused',
+  excused: 'Not counted as a violation',
   unproven: 'Unproven',
-  doubted: 'Doubted',
+  doubted: 'Inconclusive',
   consequence: 'Not counted',
 };
 
 /** How much of a message the summary quotes. */
 const LONGEST_QUOTE = 60;
 
-/** "Excused because a fault had broken the node's disk" */
+/** "Not counted as a violation because a fault had broken the node's disk" */
 export function describeMark(reason: CaveatCount['reason']): string {
   if (reason === 'warning') return 'Warning';
-  if (reason === 'not-judged') return 'Not judged';
+  if (reason === 'not-judged') return 'Not checked';
   return `${EFFECT_WORDS[REASONS[reason].effect]} because ${REASONS[reason].because}`;
 }
 
@@ -70,8 +70,8 @@ export function summarizeCaveats(caveats: Caveats): Record<'marked' | 'unjudged'
 export function describeCampaignCaveats(caveats: Caveats): string[] {
   const { marked, unjudged } = summarizeCaveats(caveats);
   return [
-    marked && `Excused: ${marked}.`,
-    ...caveatRows(caveats).warnings.map((row) => `Warning of ${describeShare(row, caveats)}.`),
-    unjudged && `Not judged, or only in part: ${unjudged}.`,
+    marked && `Not counted as violations: ${marked}.`,
+    ...caveatRows(caveats).warnings.map((row) => `Warning from ${describeShare(row, caveats)}.`),
+    unjudged && `Not checked, or only in part: ${unjudged}.`,
   ].filter(Boolean);
 }

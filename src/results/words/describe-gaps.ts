@@ -19,13 +19,13 @@ const TOPICS: readonly Topic[] = [
     wayOut: "To reach snapshots, let the adapter's `command` set a low threshold for them.",
   },
   {
-    title: 'changes of members',
+    title: 'membership changes',
     pattern:
       /\b(conf(ig(uration)?)? ?change|(add|remove|promote|demote) ?(member|voter|peer|server|learner|node)|member ?(add|remove|promote))/,
     needs: 'changeMembership',
   },
   {
-    title: 'transfers of leadership',
+    title: 'leadership transfers',
     pattern: /\b(transfer ?lead|leader(ship)? ?transfer|move ?leader|timeout ?now)/,
     needs: 'transferLeadership',
   },

@@ -5,6 +5,7 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { ClassicsState, HuntState } from '../store/strategy-states.js';
+import { plainName } from './plain-name.js';
 
 /** Says in a few lines what the verdict of a hunt is worth. Empty for other campaigns, and for hunts of older releases. */
 export function describeHunted({ search, hunt }: CampaignRecord): string[] {
@@ -24,7 +25,9 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
   return [
     `Tested: ${enumerated(parts)}.`,
     ...(search.spared
-      ? [`Nodes were spared ${count(search.spared, 'time')}, because their runs had as many faulty nodes as they may.`]
+      ? [
+          `A fault skipped a node ${count(search.spared, 'time')}, because the run already had the maximum number of faulty nodes.`,
+        ]
       : []),
     ...(classics ? [describeClassics(classics)] : []),
     ...(commands && !isOwn ? describeRun(commands) : []),
@@ -41,17 +44,19 @@ function describeRun({ counts, closed }: NonNullable<HuntState['commands']>): st
           `Gap: ${enumerated(gaps)} never exited with 0, so what ${gaps.length > 1 ? 'they check' : 'it checks'} is untested.`,
         ]
       : []),
-    ...(hasClosing ? [`${count(closed, 'run')} reached an eventually_ or a finally_.`] : []),
+    ...(hasClosing ? [`${count(closed, 'run')} reached an eventually_ or finally_ command.`] : []),
   ];
 }
 
 function describeClassics({ unplayed, impossible, completed }: ClassicsState): string {
   const when = completed ? ` by run ${completed.run}, after ${formatDuration(usFromMs(completed.wallMs))}` : '';
-  if (unplayed.length === 0) return `All classic faults were played${when}.`;
+  if (unplayed.length === 0) return `All standard fault scenarios ran${when}.`;
   const reasons = [
     [unplayed.filter((name) => !impossible.includes(name)), 'not reached, or without effect'],
     [unplayed.filter((name) => impossible.includes(name)), 'not possible here'],
   ] as const;
-  const parts = reasons.flatMap(([names, why]) => (names.length > 0 ? `${names.join(', ')} (${why})` : []));
-  return `Classic faults not played: ${parts.join('; ')}.${completed ? ` The others were played${when}.` : ''}`;
+  const parts = reasons.flatMap(([names, why]) =>
+    names.length > 0 ? `${names.map(plainName).join(', ')} (${why})` : [],
+  );
+  return `Standard fault scenarios that did not run: ${parts.join('; ')}.${completed ? ` All other scenarios ran${when}.` : ''}`;
 }

@@ -16,7 +16,7 @@ export function describeTested(campaign: CampaignRecord): string | undefined {
     confirmed > 0 ? `${count(confirmed, 'fault')} of ${count(kinds, 'kind')}` : 'no fault',
     ...(leaderChanges > 0 ? [count(leaderChanges, words.change)] : []),
   ];
-  return `Tested: ${enumerated(parts)}.${steps > 0 ? ` The specification judged ${count(steps, 'step')} of the nodes.` : ''}`;
+  return `Tested: ${enumerated(parts)}.${steps > 0 ? ` Assay checked ${count(steps, 'step')} of the nodes against the specification.` : ''}`;
 }
 
 /** "on sim (2 inconclusive), with 900 operations and 40 confirmed faults" */

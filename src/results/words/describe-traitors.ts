@@ -71,7 +71,7 @@ export function describeEvidence({ hits, isProbed }: Pick<TwinLife, 'hits' | 'is
   return isProbed ? 'the two were not seen to say different things to different nodes' : NO_PROBE;
 }
 
-const NO_PROBE = 'the run ended before the probe';
+const NO_PROBE = 'the run ended before Assay could confirm the effect';
 
 /** What a traitor did in one period: "41 misdeeds", "it lost writes". */
 export function describeDeeds(period: TraitorPeriod): string {

@@ -36,17 +36,17 @@ export function describeBasis(unusual: Unusual): string | undefined {
   const { basis, byChance, signs, lacksLines } = unusual;
   if (!signs) return undefined;
   const samples = basis.runs + basis.beginnings;
-  if (samples === 0) return 'There is no valid run or episode to compare it with. More runs may bring some.';
+  if (samples === 0) return 'There is no valid run or episode to compare the failure with. More runs may provide one.';
   const parts = [
     ...(basis.runs > 0 ? [count(basis.runs, 'valid run')] : []),
     ...(basis.beginnings > 0 ? [`${count(basis.episodes, 'valid episode')} from before violations`] : []),
   ];
   const compared = `Compared with ${enumerated(parts)}`;
-  const limit = lacksLines ? ' The logs have too many kinds of line to tell which are new.' : '';
+  const limit = lacksLines ? ' The logs have too many different lines to identify the new ones.' : '';
   if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
-  if (samples < FEW_RUNS) return `${compared}. That is few, so any of these may be chance.${limit}`;
+  if (samples < FEW_RUNS) return `${compared}. With so few, any of these differences may be chance.${limit}`;
   const own = count(Math.round(byChance), 'line or function', 'lines or functions');
-  const chance = byChance >= 0.5 ? ` Even a valid run has about ${own} that no other has.` : '';
+  const chance = byChance >= 0.5 ? ` Even a valid run has about ${own} that no other run has.` : '';
   return `${compared}.${chance}${limit}`;
 }
 
@@ -67,7 +67,8 @@ export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { b
 
 export function describeDoubt({ doubt, fault }: UnusualSign): string | undefined {
   if (doubt === 'calm') return 'It came before any fault.';
-  if (doubt === 'fault') return `It may come with any ${fault}: valid runs had too few to tell.`;
+  if (doubt === 'fault')
+    return `It may be normal after any ${fault}: the valid runs had too few such faults to rule that out.`;
   return doubt && 'Other runs failed without it.';
 }
 
@@ -81,7 +82,7 @@ export function describeOptions({ options, basis }: Unusual): string[] {
       const alike = Number.isFinite(Number(option.value)) ? ' or another small value' : '';
       const kept = option.isKept ? ' Shrinking could not reset it.' : '';
       const few = option.valid === 0 ? 'none' : `only ${grouped(option.valid)}`;
-      return `All ${grouped(basis.failing)} ${FAILING} drew ${flag(option)}${alike}, but ${few} of ${count(basis.runs, 'valid run')} did.${kept}`;
+      return `All ${grouped(basis.failing)} ${FAILING} used ${flag(option)}${alike}, but ${few} of ${count(basis.runs, 'valid run')} did.${kept}`;
     }),
     ...(others.length > 0
       ? [

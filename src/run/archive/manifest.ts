@@ -61,7 +61,7 @@ export async function readManifest(file: string): Promise<Manifest> {
 
 export function damaged(file: string, why: unknown): AssayError {
   const wayOut = 'Download it again, or write a new one with `assay replay RUN --pack FILE`.';
-  return new AssayError('bad-file', `${file} is no intact archive of Assay: ${messageOf(why)}`, wayOut);
+  return new AssayError('bad-file', `${file} is not an intact Assay archive: ${messageOf(why)}`, wayOut);
 }
 
 export function showSize(bytes: number): string {

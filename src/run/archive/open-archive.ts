@@ -32,7 +32,7 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
   if (bytes > MOST.bytes)
     throw damaged(file, `it unpacks to ${showSize(bytes)}, and the limit is ${showSize(MOST.bytes)}`);
   if (architecture !== undefined && architecture !== process.arch) {
-    const wayOut = `Take its schedule, and replay that with a build for this machine: tar -xf ${file} ${PARTS.run}`;
+    const wayOut = `Extract the run, and replay its schedule with a build for this machine: tar -xf ${file} ${PARTS.run}`;
     throw new AssayError(
       'unsupported',
       `${file} has programs for ${architecture}, and this machine is ${process.arch}`,
@@ -47,7 +47,7 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
   if ((expected ?? digest) !== digest)
     throw new AssayError(
       'bad-file',
-      `${file} has been replaced since this run was played from it`,
+      `${file} has been replaced since this run was replayed from it`,
       'Replay that file itself.',
     );
   const folder = await unpacked(file, digest, manifest);
@@ -60,7 +60,7 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
       if (use !== 'read' || !Object.hasOwn(manifest.unread, name)) return;
       // The program would read zeros, and be blamed for what follows.
       const what = `a program has opened ${path}, which the archive lacks because the packed run did not open it`;
-      throw new AssayError('unsupported', what, 'Do this in the project.');
+      throw new AssayError('unsupported', what, 'Run this command in the original project, not on the archive.');
     },
   };
   const moved = (value: unknown) =>

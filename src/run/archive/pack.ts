@@ -44,7 +44,7 @@ export type PackingReply =
 /** @throws AssayError if {@link packRun} would refuse the run or the file */
 export function requirePackable(options: RunOptions, file: string, catalogue: Catalogue): void {
   if (!traitsOf(options.backend, catalogue).replayable) {
-    const wayOut = `Find the failure there: assay hunt ${systemWords(options)} --backend sim.`;
+    const wayOut = `Find the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`;
     throw new AssayError(
       'bad-argument',
       `${OPTION} needs a run in the simulator, but this one was in ${options.backend}`,
@@ -57,7 +57,7 @@ export function requirePackable(options: RunOptions, file: string, catalogue: Ca
   if (file.endsWith('/') || statOf(resolve(file))?.isFile() === false)
     throw new AssayError(
       'bad-argument',
-      `${OPTION} needs a file, and "${file}" is none`,
+      `${OPTION} needs a file, and "${file}" is not a file`,
       'Give a name such as failure.tar.gz.',
     );
   if (!isArchive(file)) requireNewFile(OPTION, file);

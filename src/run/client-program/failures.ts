@@ -16,7 +16,7 @@ export interface ClientFailure {
 }
 
 const ANSWER_IN_TIME =
-  'Flush stdout after each answer, and serve the clients at the same time. Answer each request within its `timeoutMs`, with "unknown" if need be.';
+  'Flush stdout after each answer, and serve the clients concurrently. Answer each request within its `timeoutMs`, with "unknown" if need be.';
 
 export const WAYS_OUT: Readonly<Record<ClientFailure['kind'], string>> = {
   ended:
@@ -24,7 +24,8 @@ export const WAYS_OUT: Readonly<Record<ClientFailure['kind'], string>> = {
   unready: 'Print {"type":"ready"} and a newline, and flush stdout. If it needs more time, raise --start-timeout.',
   late: ANSWER_IN_TIME,
   hung: ANSWER_IN_TIME,
-  nonsense: 'Print each answer as one line, such as {"id":7,"type":"ok","value":1}. Threads must take turns at stdout.',
+  nonsense:
+    'Print each answer as one line, such as {"id":7,"type":"ok","value":1}. Only one thread may write to stdout at a time.',
   contradiction: 'Answer each request once. Only "unknown" may be followed by another answer.',
 };
 

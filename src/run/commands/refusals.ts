@@ -18,11 +18,12 @@ export function requireFitForCommands(
   const { schedule, heal, audits, nodeClients } = options;
   if (!hasCommands && schedule?.commands) {
     const message = `the schedule has test commands, but its workload is ${options.workload}`;
-    throw new AssayError('bad-argument', message, `Make it ${TEST_COMMANDS}.`);
+    throw new AssayError('bad-argument', message, `Set the workload to ${TEST_COMMANDS}.`);
   }
   if (!hasCommands) return;
   if (options.assertions === false) {
-    const message = "test commands need the file for assertions, in which the set-up's event comes";
+    const message =
+      'test commands need assertions turned on, because the setup-complete event arrives in the assertions file';
     throw new AssayError('bad-argument', message, 'Leave out --turn-off assertions.');
   }
   const what =

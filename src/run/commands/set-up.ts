@@ -37,7 +37,7 @@ export async function untilSetUp(
   const mayBeOwn = settingsOf(system).areOptional && Boolean(cluster.programs?.companions.length);
   if (!isGiven && !mayBeOwn && (await comesBy(Math.min(untilUs, clock.nowUs() + COMMANDS_US)))) return;
   if (await comesBy(untilUs)) return;
-  const what = `no machine sent the set-up's event within ${formatDuration(limitUs)}, so no test command was run`;
+  const what = `no machine sent the setup-complete event within ${formatDuration(limitUs)}, so no test command was run`;
   throw new AssayError(
     'not-ready',
     [what, ...lastNotes()].join('; '),

@@ -68,7 +68,7 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
   throw new AssayError(
     'not-found',
     [`no machine of ${system.name} has a driver in ${folder}`, ...found.leftOut].join('\n'),
-    `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, give --start-timeout.${settingsOf(system).areOptional ? ` If a container's own command is the workload, let it ${SEND_SET_UP}.` : ''}`,
+    `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, raise --start-timeout.${settingsOf(system).areOptional ? ` If a container's own command is the workload, let it ${SEND_SET_UP}.` : ''}`,
   );
 }
 
@@ -88,7 +88,7 @@ export function templatesAmong(files: readonly (ListedFile & Pick<Command, 'mach
       // A command's source or backup may lie beside it, and only one machine of an image may need it.
       const isSource = files.some((other) => other.isExecutable && stemOf(other.path) === stemOf(path));
       if (parts.length !== 2 || role === undefined) return [];
-      const wayOut = `Give it the mode 755 with \`chmod +x\`. If it is no command, begin its name with ${HELPER}.`;
+      const wayOut = `Give it the mode 755 with \`chmod +x\`. If it is not a test command, begin its name with ${HELPER}.`;
       if (!isSource)
         throw new AssayError('bad-file', `the test command ${path} on ${machine} is not executable`, wayOut);
       leftOut.add(`${name} on ${machine} ${NOT_RUN} it is not executable.`);

@@ -52,7 +52,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     const wayOut = `Name the services of 1 to ${MOST_NODES} nodes with --services. The services are ${enumerated(names)}.`;
     const needsProfile =
       !wanted && members.length === 0 && [...project.services.values()].some((each) => each.profiles);
-    const what = `the compose file starts ${members.length} such containers${needsProfile ? ' unless COMPOSE_PROFILES enables a profile' : ''}`;
+    const what = `the compose file starts ${members.length} containers that would be nodes${needsProfile ? ' unless COMPOSE_PROFILES enables a profile' : ''}`;
     throw new AssayError('bad-file', what, wayOut);
   }
   const bare = members.find(({ image }) => image === undefined);
@@ -109,7 +109,7 @@ export function describeMachines({ members, companions }: ComposedCluster): stri
   return [
     `Nodes: ${members.map(({ id, service }) => `${id} is ${service}`).join(', ')}.`,
     ...groups.map(([heading, some]) => `${heading}: ${servicesOf(some)}.`),
-    `Faults strike only the nodes. To choose others, change --services ${servicesOf(members).replaceAll(' ', '')}.`,
+    `Faults are injected only into the nodes. To choose other nodes, change --services ${servicesOf(members).replaceAll(' ', '')}.`,
   ].join('\n');
 }
 

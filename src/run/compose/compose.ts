@@ -33,7 +33,7 @@ export default {
         .max(1000)
         .optional()
         .describe(
-          'virtual microseconds that a system call takes on a companion; more slows the drivers, and saves CPU',
+          'virtual microseconds that a system call takes on an auxiliary machine; a higher value slows the drivers and saves CPU time',
         ),
     }),
     testCommands: { areOptional: true },

@@ -65,5 +65,5 @@ function evaluate(expression: string, variables: Variables, place: string): stri
 }
 
 function malformed(expression: string, place: string): AssayError {
-  return new AssayError('bad-file', `${place}: ${expression} is no variable`, 'For a dollar sign, write $$.');
+  return new AssayError('bad-file', `${place}: ${expression} is not a valid variable`, 'For a dollar sign, write $$.');
 }

@@ -165,7 +165,7 @@ function leftOutOf(service: Service): string[] {
   const dropped = entrypoint?.dropped ?? command?.dropped;
   return [
     ...ignoredOfService(service),
-    ...(restart.includes(':') ? ['the number of tries in restart'] : []),
+    ...(restart.includes(':') ? ['the retry limit in restart'] : []),
     ...(isRemote(build?.context ?? '') ? [`the build from ${build?.context}: clone it, and name the folder`] : []),
     ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one'] : []),
     ...(dropped === undefined
@@ -194,7 +194,7 @@ function addressesOf({ networks = {} }: Service, project: Project): Pick<Member,
     .flatMap((service) => Object.values(service.networks ?? {}))
     .flatMap((network) => network?.ipv4_address || []);
   const first = ofProject.find((each) => isUsed(each, project)) ?? ofProject[0] ?? '';
-  const whyNot = (each: string) => (each.includes(':') ? 'is of IPv6' : whyNotAddress(each, first));
+  const whyNot = (each: string) => (each.includes(':') ? 'is an IPv6 address' : whyNotAddress(each, first));
   const all = Object.values(networks).flatMap((each) => [each?.ipv4_address || [], each?.ipv6_address || []].flat());
   const used = all.filter((each) => isUsed(each, project));
   const address = [...used, ...all].find((each) => !whyNot(each));

@@ -75,7 +75,7 @@ export function mountsOf(service: Service, project: Project): Mounts {
         if (hasContent) leftOut.push(`the content of ${shownPath(source, project)}: ${target} starts empty`);
       } else if (hasContent || seen.length === 0) copy(source, target);
       if (hasContent && !seen.includes(source) && !TEST_COMMANDS.test(target) && isSharedForWriting(source, project))
-        leftOut.push(`that services share their writes to ${shownPath(source, project)}: each gets a copy`);
+        leftOut.push(`sharing of writes to ${shownPath(source, project)} between services: each gets a copy`);
     }
   }
   for (const [kind, folder] of [

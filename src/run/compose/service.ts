@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { isObject } from '../../core/kernel/is-object.js';
 import { shellWords, type Words } from './shell-words.js';
 
-const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be a text').transform(String);
+const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be a string').transform(String);
 const flag = text.transform((value) => /^(true|yes|on|y)$/i.test(value));
 const whole = text.transform(Number).pipe(z.int('must be a whole number').min(0).max(1000));
 

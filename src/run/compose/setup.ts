@@ -37,8 +37,8 @@ export function runnableSetup(flags: ComposeFlags): Setup {
   if (setup.lacks.length > 0) {
     throw new AssayError(
       'unsupported',
-      ['the compose file relies on what Assay does not carry over:', ...setup.lacks].join('\n  '),
-      'Change that in a second file, and give both: --compose A,B. Or adapt what `assay new system NAME --compose FILE` writes.',
+      ['the compose file relies on settings that Assay does not support:', ...setup.lacks].join('\n  '),
+      'Override them in a second file, and pass both: --compose A,B. Or adapt what `assay new system NAME --compose FILE` writes.',
     );
   }
   known.set(key, { setup, stamp: stampOf(setup) });

@@ -75,7 +75,7 @@ export function tie(
       ...(machine.mayBeJob && { mayBeJob: machine.mayBeJob }),
       ...startOf(service),
     };
-    const unshared = `that nodes share ${shownPath(data?.source ?? '', project)}: each has a disk of its own`;
+    const unshared = `sharing of ${shownPath(data?.source ?? '', project)} between nodes: each has a disk of its own`;
     const unchecked = all.filter(
       (other) => !healthCheckOf(other, project) && conditionOf(machine, other.service, project) === 'healthy',
     );
@@ -88,7 +88,7 @@ export function tie(
         ...unchecked.map(({ service }) => `waiting until ${service} is healthy: its check is turned off`),
         ...(ties.restart
           ? [
-              `restart, once it is up: ${isNode ? 'a server that ends then has crashed' : 'its command then stays ended'}`,
+              `restart after a successful start: ${isNode ? 'a server that exits later counts as crashed' : 'a command that exits later is not restarted'}`,
             ]
           : []),
       ],

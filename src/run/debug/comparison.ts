@@ -15,6 +15,6 @@ export function describeComparison(
   if (verdict === undefined) return 'The replay has come to its end.';
   const outcome = `Its verdict is ${verdict}.`;
   if (stored === undefined) return `No stored run has events to compare with this replay. ${outcome}`;
-  if (streamHash === stored) return 'The replay had the hash of the run: its events are the same, to the byte.';
-  return `The replay did not have the hash of the run: ${why}. ${outcome}`;
+  if (streamHash === stored) return 'The replay had the same hash as the run: their events are identical.';
+  return `The replay's events differ from the run's: ${why}. ${outcome}`;
 }

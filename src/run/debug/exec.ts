@@ -42,7 +42,7 @@ export function execLook(id: string, words: readonly string[], terminal: Termina
     if (node instanceof GuestNode && (!node.guest || linuxProcessOf(node))) return node;
     throw new AssayError(
       'unsupported',
-      `--exec needs a Linux program, and ${id} is none`,
+      `--exec needs a Linux program, and ${id} does not run one`,
       "--files DIR writes any node's files.",
     );
   };
@@ -59,8 +59,8 @@ export function execLook(id: string, words: readonly string[], terminal: Termina
         const brought = ended.isMissing ? bring(program, node) : undefined;
         if (brought) ended = execute(node, [brought, ...args], runAlone, terminal);
         const why = brought
-          ? 'it lacks the loader or interpreter for it. Use a static build'
-          : 'neither it nor this machine has that program';
+          ? "the node lacks the program's loader or interpreter. Use a static build"
+          : 'neither the node nor this machine has that program';
         if (ended.isMissing) terminal.note(`${id} cannot run ${program}: ${why}.`);
         terminal.onExit(ended.code);
         return ended.isMissing ? undefined : (brought ?? program);
@@ -128,7 +128,7 @@ function execute(
   }
   throw new AssayError(
     'bad-argument',
-    `--exec runs a command beside a node's process, and that of ${id} ${wasUp ? 'ended before the command did' : 'is down at this moment'}`,
+    `--exec needs a running node, but the process of ${id} ${wasUp ? 'ended before the command did' : 'is down at this moment'}`,
     'Choose another node or another --at, or read its files with --files DIR.',
   );
 }

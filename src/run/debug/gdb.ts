@@ -65,7 +65,7 @@ export class GdbLook implements Look {
     if (node.id !== this.id) return;
     const native = linuxProcessOf(node);
     if (!native) {
-      const message = `--gdb needs a Linux program, and an upgrade gives ${this.id} another kind`;
+      const message = `--gdb needs a Linux program, and an upgrade switches ${this.id} to another kind of program`;
       throw new AssayError(
         'unsupported',
         message,
@@ -117,7 +117,9 @@ export class GdbLook implements Look {
 
   private compared(record: Ending): string {
     const { changedAt } = this.session;
-    const why = changedAt ? `you changed ${this.id} at ${changedAt}` : '`assay replay` tells whether gdb is the cause';
+    const why = changedAt
+      ? `you changed ${this.id} at ${changedAt}`
+      : 'run `assay replay` to see whether gdb is the cause';
     return describeComparison(record, this.streamHash, why);
   }
 

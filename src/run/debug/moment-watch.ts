@@ -39,7 +39,11 @@ export class MomentWatch {
   ) {
     const areGuests = [...inside.nodes.values()].some((node) => node instanceof GuestNode);
     if (moment.kind === 'log' && !areGuests)
-      throw new AssayError('unsupported', "--at log: needs a log, and nodes in Assay's host write none", OTHER_MOMENTS);
+      throw new AssayError(
+        'unsupported',
+        '--at log: needs a log, but TypeScript state machines write none',
+        OTHER_MOMENTS,
+      );
     if (moment.kind !== 'function') return;
     if (!inside.functions) throw seesNoFunctions();
     inside.functions.observe(moment.text, moment.node, (entry) =>
@@ -131,7 +135,11 @@ export class MomentWatch {
   private missed(moment: Moment, ends: string): AssayError {
     const { times, lastUs } = this.seen;
     if (!('nth' in moment))
-      return new AssayError('bad-argument', `${ends}, before the moment`, 'Give an earlier one with --at.');
+      return new AssayError(
+        'bad-argument',
+        `${ends}, before the requested moment`,
+        'Pass an earlier moment with --at.',
+      );
     const { kind, text, node, nth } = moment;
     const { functions } = this.inside;
     if (kind === 'function' && functions) named(text, functions, '--at');
@@ -142,8 +150,8 @@ export class MomentWatch {
     }
     const hint =
       kind === 'function'
-        ? 'Choose another function; an entry into inlined code may be unseen.'
-        : "Give a part of one line, with its capitals. The run's folder has the logs.";
+        ? 'Choose another function. Assay may miss calls that the compiler inlined.'
+        : "Pass part of one log line; the match is case-sensitive. The run's folder has the logs.";
     return new AssayError('bad-argument', `${node ? `${node} never` : 'no node'} ${what}, and ${ends}`, hint);
   }
 }
@@ -151,7 +159,11 @@ export class MomentWatch {
 const OTHER_MOMENTS = 'Give a time or a step of the story: --at 1.25s, --at step:3.';
 
 function seesNoFunctions(): AssayError {
-  return new AssayError('unsupported', '--at function: needs a Linux program, and these nodes are none', OTHER_MOMENTS);
+  return new AssayError(
+    'unsupported',
+    '--at function: needs a Linux program, and these nodes do not run one',
+    OTHER_MOMENTS,
+  );
 }
 
 interface OutputWatchers {

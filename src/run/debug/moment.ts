@@ -66,7 +66,7 @@ export function parseMoment({
   }
   if (nth !== undefined) {
     const wayOut = 'Add --at function:NAME or --at log:TEXT.';
-    throw new AssayError('bad-argument', '--nth counts the entries into a function, or the lines of a log', wayOut);
+    throw new AssayError('bad-argument', '--nth needs a function or a log line to count', wayOut);
   }
   if (at === undefined) return { kind: 'failure' };
   if (kind === 'violation') return { kind: 'failure', name: text };
@@ -105,7 +105,8 @@ function findingNamed({ checks }: RunRecord, name: string): Finding {
     all.find((each) => nameOf(failureIn(each)) === name) ?? all.find(({ anomaly }) => sameName(anomaly.kind, name));
   if (found) return found;
   const names = [...new Set(all.map(({ anomaly }) => anomaly.kind))];
-  const wayOut = names.length > 0 ? `It has ${enumerated(names)}.` : 'It has none: give another moment.';
+  const wayOut =
+    names.length > 0 ? `It has ${enumerated(names)}.` : 'The run has no violations. Pass another moment with --at.';
   throw new AssayError('bad-argument', `the run has no violation "${name}"`, wayOut);
 }
 
@@ -137,7 +138,7 @@ function stepOf(outcome: Outcome, step: number, wanted: Finding | undefined): Mo
   const story = printedStory(outcome.record, outcome.stories ?? [], wanted);
   if (!story?.steps.length) {
     const message = `--at step:${step} needs a story, and this run has none`;
-    throw new AssayError('bad-argument', message, 'Only a violation has one. Give a time: --at 1.25s.');
+    throw new AssayError('bad-argument', message, 'Only a run with a violation has a story. Pass a time: --at 1.25s.');
   }
   const { steps, finding } = story;
   if (step > steps.length) {

@@ -65,7 +65,7 @@ function withFlag(flag: string, { run, flags, options }: Debugged): string {
   const replay = (name: string) => `\`assay replay ${[quote(name), ...flags, flag].join(' ')}\``;
   const steps = options.schedule
     ? `Try ${replay(run)}.`
-    : `This seed then gives another run, so try \`assay shrink ${quote(run)}\` and ${replay('latest')}.`;
+    : `The same seed then gives different events, so try \`assay shrink ${quote(run)}\` and ${replay('latest')}.`;
   return [
     `With ${flag} they are Linux programs, but their timing differs.`,
     steps,

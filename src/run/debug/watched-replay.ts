@@ -84,7 +84,7 @@ class WatchedReplay implements Onlooker, Replay {
       const wayOut = this.inside ? `${stopThere} ${error.wayOut ?? ''}`.trim() : error.wayOut;
       throw new AssayError(
         error.code as ErrorCode,
-        `the replay ended at ${showTime(this.nowUs)}, before the moment: ${error.message}`,
+        `the replay ended at ${showTime(this.nowUs)}, before the requested moment: ${error.message}`,
         wayOut,
       );
     }

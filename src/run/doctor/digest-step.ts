@@ -6,7 +6,7 @@ import { wrong } from './operation-steps.js';
 import type { Patient } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
-const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a text or a number';
+const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a string or a number';
 
 /** Compares the nodes' digests before and after an update. Undefined if the adapter shows no sign of giving any. */
 export async function tryDigests(patient: Patient): Promise<Finding | undefined> {
@@ -49,7 +49,10 @@ export async function tryDigests(patient: Patient): Promise<Finding | undefined>
       : warning('no node gave a digest', `Return ${SHAPE}.`);
   }
   if (nodes.length > 1 && !facts.digestsCompared)
-    return warning('no two nodes gave the same index and scope', 'Count the applied entries alike on all nodes.');
+    return warning(
+      'no two nodes gave the same index and scope',
+      'Count the applied entries in the same way on all nodes.',
+    );
   const differ = (field: 'index' | 'digest') => new Set(given.map((each) => each[field])).size > 1;
   if (differ('index') && !differ('digest'))
     return warning('an update changed the index, but not the digest', 'Hash the state that the updates change.');

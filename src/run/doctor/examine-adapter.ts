@@ -101,7 +101,7 @@ export async function repeatExamination(options: RunOptions, environment: RunEnv
 function examineFields(system: System, workload: string | undefined): Finding[] {
   if (workload === undefined) {
     const wayOut = "Offer 'read' and 'write', or what another workload needs: `assay list` shows that.";
-    return [failed(`no workload can do with the operations ${system.offers.join(', ')}`, wayOut)];
+    return [failed(`no workload can run with only the operations ${system.offers.join(', ')}`, wayOut)];
   }
   const unread = unreadFields(system).map((name) => `\`${name}\``);
   const { image } = nodeTraitsOf(system);

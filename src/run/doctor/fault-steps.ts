@@ -6,9 +6,10 @@ import { holds, readBack, wrong } from './operation-steps.js';
 import { type Call, describeCall, type Patient } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
-const OUTCOMES = { ok: 'ok', fail: 'surely not executed', info: 'unknown' } as const;
+const OUTCOMES = { ok: 'ok', fail: 'definitely not executed', info: 'unknown' } as const;
 const NOT_SERVING = 'The cluster was stuck after the fault: it did not serve again within the time of --recovery.';
-const ASK_THE_NODE = 'If a request has `node`, ask that node. Otherwise no audit sees what a single node has lost.';
+const ASK_THE_NODE =
+  'If a request has `node`, ask that node. Otherwise the data-loss check cannot see what a single node has lost.';
 
 /** Sends an update to each node of a healthy cluster. Those that do not lead may refuse it. */
 export async function tryRefusal(patient: Patient): Promise<Finding> {
@@ -107,7 +108,7 @@ function lost(read: Call): Finding {
 export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
   if (!patient.hasRegisters) return skipped('the client offers no `read` and `write`');
   const refused = patient.refusedWrites.splice(0);
-  if (refused.length === 0) return skipped('the client called no write "surely not executed"');
+  if (refused.length === 0) return skipped('the client reported no write as "definitely not executed"');
   const reads = new Map(refused.map((write) => [write, [] as Call[]]));
   // Ask each node: one that has the write may not have passed it on yet.
   await Promise.all(
@@ -129,10 +130,10 @@ export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
     if (!calls.some((read) => holds(read, write.operation))) continue;
     return warning(
       `${describeCall(write)}, ${write.when}. But a later read found that value`,
-      `${patient.advice.unknown} As it is, runs will report violations that are none.`,
+      `${patient.advice.unknown} Otherwise, runs will report false violations.`,
     );
   }
-  return ok(`no write appeared that was "surely not executed" (${refused.length} read)`);
+  return ok(`no write reported as "definitely not executed" took effect (${refused.length} checked)`);
 }
 
 async function updateUnder(

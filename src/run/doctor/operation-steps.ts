@@ -90,5 +90,7 @@ export async function tryClose(patient: Patient): Promise<Finding | undefined> {
   patient.close();
   await sleep(patient.cluster.clock, 100_000);
   const call = await patient.repeat(() => patient.update());
-  return call.answer.type === 'ok' ? ok('the program goes on after clients were closed') : wrong(call, CLOSE_ADVICE);
+  return call.answer.type === 'ok'
+    ? ok('the program keeps running after clients are closed')
+    : wrong(call, CLOSE_ADVICE);
 }

@@ -34,7 +34,7 @@ export async function tryOtherOperations(
     if (finding.result === 'failed') return;
   }
   if (left.size > 0 && !plan.system.ownWorkloads)
-    report({ name: [...left].join(', '), ...skipped('no workload that fits this system invokes that') });
+    report({ name: [...left].join(', '), ...skipped('no workload that fits this system invokes these operations') });
 }
 
 async function tryWorkload(
@@ -58,7 +58,7 @@ async function tryWorkload(
   if (record.verdict === 'valid' && f === undefined) {
     // A workload may use an operation only with certain options.
     const run = `a short run of the workload ${options.workload}`;
-    if (unserved.length === operations.length) return skipped(`${run} does not invoke that`);
+    if (unserved.length === operations.length) return skipped(`${run} does not invoke these operations`);
     return ok(`${run} is valid${unserved.length > 0 ? `; not invoked: ${unserved.join(', ')}` : ''}`);
   }
   const again = `Repeat the run: ${record.replay}`;

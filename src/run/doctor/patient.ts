@@ -140,5 +140,5 @@ export function describeCall({ operation: { f, key, value }, answer }: Call): st
   const operation = [f, key, value === undefined ? undefined : `= ${JSON.stringify(value)}`].filter(Boolean).join(' ');
   if (answer.type === 'ok')
     return `${operation} is ok${answer.value === undefined ? '' : `, with ${JSON.stringify(answer.value)}`}`;
-  return `${operation} ${answer.type === 'fail' ? 'is surely not executed' : 'is unknown'}: ${answer.error}`;
+  return `${operation} ${answer.type === 'fail' ? 'is definitely not executed' : 'is unknown'}: ${answer.error}`;
 }

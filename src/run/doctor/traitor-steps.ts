@@ -22,7 +22,7 @@ export async function tryQuorum(patient: Patient): Promise<Finding | undefined> 
     if (update.answer.type !== 'ok') return wrong(update, wayOut);
   }
   const promised = `${count(traitors, 'traitor')} among ${count(nodes.length, 'node')}`;
-  if (traitors === 0) return warning(`the adapter promises ${promised}`, 'Give more with --nodes or `defaultNodes`.');
+  if (traitors === 0) return warning(`the adapter promises ${promised}`, 'Add nodes with --nodes or `defaultNodes`.');
   const flaw =
     2 * quorum - nodes.length <= traitors
       ? `two quorums of ${quorum} may share only traitors`

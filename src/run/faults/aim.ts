@@ -160,7 +160,10 @@ export function named(given: string, functions: Functions, owner: string): strin
     .sort((left, right) => left.distance - right.distance)
     .slice(0, NEAREST)
     .map(({ name }) => shortName(name));
-  const hints = [...(nearest.length > 0 ? [`The nearest are ${nearest.join(', ')}.`] : []), ...functions.limits];
+  const hints = [
+    ...(nearest.length > 0 ? [`The most similar names are ${nearest.join(', ')}.`] : []),
+    ...functions.limits,
+  ];
   const wayOut = hints.join(' ') || 'The program has no functions that Assay can see.';
   throw new AssayError(
     'bad-option',

@@ -19,7 +19,7 @@ export function requireStage(system: System, stage: ChangeStage | undefined, who
   if (stage === undefined || system.changeStages?.includes(stage)) return;
   throw new AssayError(
     'unsupported',
-    `${who} holds a membership change at the stage "${stage}", which the adapter of ${system.name} does not list in \`changeStages\``,
+    `${who} pauses a membership change at the stage "${stage}", which the adapter of ${system.name} does not list in \`changeStages\``,
     'Choose another change.',
   );
 }

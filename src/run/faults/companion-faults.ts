@@ -13,8 +13,8 @@ export function requireFitForCompanions(fault: Fault, companions: readonly Machi
   if (companion === undefined || stops || 'links' in fault) return;
   throw new AssayError(
     'unsupported',
-    `${who} cannot strike ${companion}, which is a companion`,
-    'A companion can be killed, lose power, be paused as a whole, or have its links disturbed.',
+    `${who} cannot target ${companion}, which is an auxiliary machine`,
+    'An auxiliary machine can be killed, lose power, be paused as a whole, or have its links disturbed.',
   );
 }
 

@@ -86,6 +86,6 @@ export class FaultyNodes {
   get untested(): string | undefined {
     const { most, spared, promised } = this;
     if (most === undefined || spared === 0) return undefined;
-    return `${beyondLimit(most, promised?.durable)} (other nodes were spared ${count(spared, 'time')})`;
+    return `${beyondLimit(most, promised?.durable)} (a fault skipped another node ${count(spared, 'time')})`;
   }
 }

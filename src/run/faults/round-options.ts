@@ -7,18 +7,18 @@ const DURATION_MS = 3000;
 
 /** Options that the runner adds to every nemesis: when a round begins, how long it lasts, and how many follow. */
 export const ROUND_OPTIONS = {
-  interval: durationMs(4000).describe('mean pause between rounds of faults'),
+  interval: durationMs(4000).describe('mean pause between injections'),
   duration: z
     .union([z.literal('any'), durationMs(DURATION_MS)])
     .default(DURATION_MS)
     .meta({ unit: 'ms' })
-    .describe('how long the faults of a round last; any: a different time in each round, from 50ms to 15s'),
-  rounds: z.coerce.number().int().min(0).default(0).describe('number of rounds; 0: as many as fit into the run'),
+    .describe('how long each injected fault lasts; any: a different time for each injection, from 50ms to 15s'),
+  rounds: z.coerce.number().int().min(0).default(0).describe('number of injections; 0: as many as fit into the run'),
   cue: z
     .enum(['none', ...CUES])
     .default('none')
     .describe(
-      'begin each round right after a node has acknowledged an update, sent a new type of message, used its disk, gone on from one synced write to the next, stored something around the hold of a thread, begun to rejoin the cluster, or sent messages in a rare order',
+      'the trigger: inject each fault right after a node acknowledges an update (ack), sends a new type of message (message), uses its disk (disk), moves from one synced write to the next (between), stores data around a thread pause (hold), begins to rejoin the cluster (join), or sends messages in a rare order (rare)',
     ),
   order: z
     .string()
@@ -32,7 +32,7 @@ export const ROUND_OPTIONS = {
     .min(1)
     .optional()
     .describe(
-      'begin each round as a Linux program in the simulator enters this function; any: each function in turn; rare: one that seldom runs',
+      'inject each fault when a Linux program in the simulator enters this function; any: each function in turn; rare: a function that rarely runs',
     ),
   entry: z.coerce
     .number()
@@ -40,29 +40,31 @@ export const ROUND_OPTIONS = {
     .min(1)
     .max(100_000)
     .optional()
-    .describe('with at: which entry of the function on one node begins the round; default: the next'),
+    .describe('with at: which call of the function on one node triggers the fault; default: the next call'),
   after: z
     .enum(['none', 'calm', 'fault', 'heal', 'election', 'leader', 'rounds', 'episode', 'quorum'])
     .default('none')
     .describe(
-      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, at the leader of the nodes without a fault, or after all rounds; episode: in its audit; quorum: leave bare quorums to an episode and its audit',
+      "inject once, as a step of a scripted scenario. calm: when the cluster serves; fault, heal: after the previous fault begins or ends; election: at the next leader; leader: at the leader of the nodes without a fault; rounds: after all repeated injections; episode: in the episode's data-loss check; quorum: leave only a minimal quorum for the episode and its data-loss check",
     ),
   until: z
     .enum(['none', 'served', 'previous', 'next', 'end', 'evidence'])
     .default('none')
     .describe(
-      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, the next step with after=leader begins, the sequence ends, or the run has its evidence',
+      'in a scripted scenario, the duration starts to count only when the other nodes serve (served), the previous fault ends (previous), the next step with after=leader begins (next), the scenario ends (end), or the run has enough evidence (evidence)',
     ),
   episode: z.coerce
     .number()
     .int()
     .min(0)
     .default(0)
-    .describe('play only in the episode with this number, by default one round; 0: throughout the run'),
+    .describe('inject only in the episode with this number, by default once; 0: throughout the run'),
   load: z
     .enum(['all', 'reads', 'updates', 'none'])
     .default('all')
-    .describe('what clients do during the faults of its episode; after reads or none, they read before they write'),
+    .describe(
+      'what clients do during the faults of the episode; with reads or none, clients read first once the faults end',
+    ),
 };
 
 export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;

@@ -188,7 +188,7 @@ export class Circumstances {
     const met = holds.findLast((span) => operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
     const hold = met ?? holds.at(-1);
     if (!hold || told.includes(describeSpan(hold))) return undefined;
-    return `The last hold${met ? ' that met one of the operations' : ''} was ${describeSpan(hold)}.`;
+    return `The last thread pause${met ? ' that overlapped one of the operations' : ''} was ${describeSpan(hold)}.`;
   }
 
   /** The faults in force when the anomaly showed, and apart from them those that had ended while it came about. */
@@ -226,8 +226,8 @@ export class Circumstances {
       return [...named.sort(byStart).map((span) => describeSpan(span, this.timeline.copied)), ...more].join('; ');
     };
     return [
-      inForce.length + healing.length === 0 && 'No fault was in force.',
-      inForce.length > 0 && `${inForce.length === 1 ? 'Fault' : 'Faults'} in force: ${listed(inForce)}.`,
+      inForce.length + healing.length === 0 && 'No fault was active.',
+      inForce.length > 0 && `Active ${inForce.length === 1 ? 'fault' : 'faults'}: ${listed(inForce)}.`,
       healing.length > 0 && `Being healed: ${listed(healing)}.`,
       ended.length > 0 && `Ended before: ${listed(ended)}.`,
     ]

@@ -40,7 +40,7 @@ export class LastReports {
     const beside =
       highest.commitIndex > own.commitIndex
         ? `${highest.node} had reported ${this.inWords(highest)}`
-        : 'no node had reported more';
+        : 'no node had reported a higher commit index';
     return `${node} last reported ${this.inWords(own)}; ${beside}.`;
   }
 

@@ -70,7 +70,7 @@ export class LikelyCause {
     const traitors = safety.flatMap(({ anomalies }) => anomalies).map(traitorsIn);
     const [node] = traitors.flat();
     if (node === undefined || traitors.some((each) => each.length === 0)) return undefined;
-    const blame = `The traitor ${node} answered one of these operations. That is the cause if the client believes a single node: it must count the answers.`;
+    const blame = `The traitor ${node} answered one of these operations. That is the cause if the client trusts a single node: the client must wait for enough matching answers.`;
     return { timeUs: 0, blame };
   }
 

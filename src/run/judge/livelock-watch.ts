@@ -150,7 +150,7 @@ export class LivelockWatch {
 
   private found({ loop, fromUs, repeats }: Exchange, nodes: NodeId[], toUs: Micros): void {
     const steps = [...loop.values()].slice(0, SHOWN).map(({ from, message }) => `${from} sends ${textOf(message)}`);
-    const what = `${nodes.join(' and ')} repeated the same ${count(loop.size, 'message')} for ${formatDuration(toUs - fromUs)}, while no fault was in force and no client was served`;
+    const what = `${nodes.join(' and ')} repeated the same ${count(loop.size, 'message')} for ${formatDuration(toUs - fromUs)}, while no fault was active and no client was served`;
     const story = [
       `From ${showTime(fromUs)} on, ${nodes.join(' and ')} sent each other ${grouped(repeats)} messages, none of them new.`,
       ...steps.map((step) => `Again and again, ${step}.`),

@@ -57,7 +57,7 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   if (counts.commands && Object.keys(counts.commands).length === 0)
     return `${cluster} ran for ${formatDuration(servedUs)} ${under}, without test commands.`;
   if (counts.commands)
-    return `${cluster} met ${count(total, 'test command')} in ${formatDuration(servedUs)} ${under}: ${outcomes}.`;
+    return `${cluster} ran ${count(total, 'test command')} in ${formatDuration(servedUs)} ${under}: ${outcomes}.`;
   const dropped = counts.shed > 0 ? `; ${more} dropped because every client was busy` : '';
   return (
     `${cluster} served ${count(total, 'operation')} ` +

@@ -44,7 +44,7 @@ export function createWorkloadAndCheckers(
   if (ofWorkload.length === 0) {
     throw new AssayError(
       'plugin',
-      `workload ${workload.name} has no checker, so nothing would judge what its clients see`,
+      `workload ${workload.name} has no checker, so nothing would check what its clients see`,
       "Return at least one from checkers(), such as linearizability({ model: 'cas-register' }).",
     );
   }

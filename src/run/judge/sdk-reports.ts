@@ -112,12 +112,12 @@ export class SdkReports {
       // Go's SDK writes nothing before its first assertion, so another machine's lines explain an empty file.
       empty.size > 0 &&
         accounted.size === 0 &&
-        `The SDK of ${enumerated([...empty])} wrote nothing. That for C++ keeps its lines back, except in the simulator.`,
+        `The SDK of ${enumerated([...empty])} wrote nothing. The C++ SDK buffers its output, except in the simulator.`,
       redirected.size > 0 &&
         `The adapter sets ${enumerated([...redirected])}, so what is written there was not checked.`,
       unreadable.count > 0 && `${count(unreadable.count, 'line')} could not be read. First ${unreadable.first}`,
       leftOut > 0 &&
-        `${count(leftOut, 'line')} of further assertions went unrecorded: keep values out of their messages.`,
+        `${count(leftOut, 'line')} of further assertions could not be recorded: keep changing values out of assertion messages.`,
     ].filter((remark) => remark !== false);
   }
 

@@ -80,7 +80,7 @@ export class UnservingNodes {
     const lastUs = this.nodes.get(worst.node)?.lastUs;
     // Also look for an error line: in a node that logs every message, those routine lines are the most repeated.
     const wrong = worst.lines.find(({ text }) => SOUNDS_WRONG.test(text));
-    const cause = `${worst.node} served nobody${lastUs === undefined ? '' : ` after ${showTime(lastUs)}`}. The most frequent line in its log is ${quote(most)}${wrong && wrong !== most ? `; the most frequent error is ${quote(wrong)}` : ''}.`;
+    const cause = `${worst.node} served no client${lastUs === undefined ? '' : ` after ${showTime(lastUs)}`}. The most frequent line in its log is ${quote(most)}${wrong && wrong !== most ? `; the most frequent error is ${quote(wrong)}` : ''}.`;
     return checks.map((check) =>
       check === blamed ? { ...check, facts: { ...check.facts, [LIKELY_CAUSE]: cause } } : check,
     );

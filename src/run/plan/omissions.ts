@@ -20,7 +20,7 @@ function untested({ leftOut, system, workload }: RunPlan): string[] {
   return [
     ...untestedWithoutStatus(system),
     ...(system.testCommands && !runsCommands({ system, workload })
-      ? [`the test commands (give --workload ${TEST_COMMANDS})`]
+      ? [`the test commands (pass --workload ${TEST_COMMANDS})`]
       : []),
     ...leftOut.map(({ nemesis, kind, reason }) => `${nemesis} without ${kind} (${reason})`),
     ...notOffered.map((f) => `${workload.name} without ${f} (the client of ${system.name} does not offer it)`),
@@ -47,7 +47,7 @@ function unusedOptions(plan: RunPlan): string[] {
     ),
     ...cuedWithoutHold(nemeses).map(
       ({ nemesis, episode }) =>
-        `nemesis ${nemesis.name} with cue=hold (no thread is held: add stall:at=any${episode ? `,episode=${episode}` : ''})`,
+        `nemesis ${nemesis.name} with cue=hold (no thread is paused: add stall:at=any${episode ? `,episode=${episode}` : ''})`,
     ),
   ];
 }

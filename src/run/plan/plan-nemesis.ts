@@ -157,17 +157,21 @@ function timingOf(nemesis: Nemesis, options: RoundOptions): Timing {
 function loadOf(nemesis: Nemesis, { load, episode, cue }: RoundOptions, { run }: UpgradedRun): PlannedNemesis['load'] {
   if (load === 'all' || hasOwn(nemesis, 'load')) return undefined;
   const owner = `nemesis ${nemesis.name} with load=${load}`;
-  if (!episode) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
+  if (!episode) throw new AssayError('bad-option', `${owner} needs an episode number`, 'Add episode=1.');
   if (run.nodeClients)
     throw new AssayError('bad-option', `${owner} cannot restrict the clients of each node`, 'Give --node-clients 0.');
   if (cue !== 'ack' || load === 'updates') return load;
-  throw new AssayError('bad-option', `${owner} would wait in vain for cue=ack`, 'Leave out one of them.');
+  throw new AssayError(
+    'bad-option',
+    `${owner} sends no updates, so cue=ack would never trigger`,
+    'Leave out one of them.',
+  );
 }
 
 /** @throws AssayError `bad-option` for a fault that would outlast its episode */
 function requireEnding(nemesis: Nemesis, options: PlannedNemesis['options'], { episode }: Timing): void {
   if (episode === undefined || !nemesis.lasts?.(options)) return;
-  const message = `nemesis ${nemesis.name} cannot play in an episode with these options: its last fault is never healed`;
+  const message = `nemesis ${nemesis.name} cannot run in an episode with these options: its last fault is never healed`;
   throw new AssayError('bad-option', message, 'Leave out "episode".');
 }
 
@@ -176,19 +180,19 @@ function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timin
   const owner = `nemesis ${nemesis.name}`;
   if (timing.after === undefined) {
     if (timing.until === undefined) return;
-    throw new AssayError('bad-option', `option "until" of ${owner} needs a sequence`, 'Add after=calm.');
+    throw new AssayError('bad-option', `option "until" of ${owner} needs the option "after"`, 'Add after=calm.');
   }
   if (timing.after === 'episode' || timing.after === 'quorum') requireAuditable(nemesis, options, timing);
   const other = (['cue', 'rounds'] as const).find((name) => timing[name] !== undefined);
   if (other === undefined) return;
-  const message = `${owner} cannot have both "after" and "${other}": a step of a sequence plays one round, in its turn`;
+  const message = `${owner} cannot have both "after" and "${other}": a step of a scripted scenario injects its fault once, in a fixed order`;
   throw new AssayError('bad-option', message, `Leave out "${other}".`);
 }
 
 /** @throws AssayError `bad-option` unless the nemesis can play in the audit of an episode */
 function requireAuditable(nemesis: Nemesis, options: PlannedNemesis['options'], { episode, after }: Timing): void {
   const owner = `nemesis ${nemesis.name} with after=${after}`;
-  if (!episode) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
+  if (!episode) throw new AssayError('bad-option', `${owner} needs an episode number`, 'Add episode=1.');
   const other = after === 'quorum' ? 'cut' : 'disk-slow';
   if (nemesis.needs(options).every((kind) => hasTrait(kind, 'kills') || kind === other)) return;
   if (after === 'quorum')
@@ -221,7 +225,7 @@ function requireCue({ name }: Nemesis, { cue, order }: Timing, { run, traits, sy
   if (cue && (DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits))
     throw new AssayError(
       'unsupported',
-      `${cannot}: only guests in the simulator show their disk steps`,
+      `${cannot}: Assay sees disk operations only for programs in the simulator`,
       'Try cue=ack.',
     );
   if (cue && cue !== 'ack' && !traits.seesMessages) {
@@ -229,7 +233,7 @@ function requireCue({ name }: Nemesis, { cue, order }: Timing, { run, traits, sy
     throw new AssayError('unsupported', message, 'Try cue=ack, or --backend sim.');
   }
   if (order !== undefined && cue !== 'rare')
-    throw new AssayError('bad-option', `option "order" of nemesis ${name} needs its cue`, 'Add cue=rare.');
+    throw new AssayError('bad-option', `option "order" of nemesis ${name} needs the option "cue"`, 'Add cue=rare.');
 }
 
 function atOf(nemesis: Nemesis, timing: Timing, abilities: Abilities, virtualTime: boolean): PlannedNemesis['at'] {

@@ -20,7 +20,7 @@ function requireBehaviour(behaviour: string, abilities: Abilities, which: string
   const onlyCopies = hasOnlyCopies(abilities);
   if (onlyCopies ? COPIES.some((each) => each === behaviour) : behaviour !== 'amnesia') return;
   const whose = onlyCopies ? "Assay's own nodes" : 'programs in the simulator';
-  const wayOut = `Make it ${onlyCopies ? COPIES.join(' or ') : 'twin'}.`;
+  const wayOut = `Change the behaviour to ${onlyCopies ? COPIES.join(' or ') : 'twin'}.`;
   throw new AssayError('unsupported', `${which} has the behaviour ${behaviour}, which is only for ${whose}`, wayOut);
 }
 
@@ -78,7 +78,7 @@ export function requirePlayable(
       (node) => !nodes.includes(node),
     );
     if (stranger !== undefined) {
-      const others = companions.length > 0 ? ` A fault may also strike ${companions.join(', ')}.` : '';
+      const others = companions.length > 0 ? ` A fault may also target ${companions.join(', ')}.` : '';
       const wayOut = `The nodes are ${nodes.join(', ')}.${others}`;
       throw new AssayError('bad-argument', `${which} names the node ${stranger}`, wayOut);
     }

@@ -18,8 +18,8 @@ export interface UnsupportedFault {
   readonly isSpared?: true;
 }
 
-export const NO_FUNCTIONS = 'only Linux programs in the simulator show their functions';
-export const NO_THREADS = 'only Linux programs in the simulator have threads that can be stalled';
+export const NO_FUNCTIONS = 'Assay sees function calls only for Linux programs in the simulator';
+export const NO_THREADS = 'only Linux programs in the simulator have threads that can be paused';
 
 export function hasThreads({ pause }: Abilities): boolean {
   return pause.able && pause.ofThreads === true;

@@ -27,7 +27,7 @@ export function validateRunOptions(
   byzantinePromiseOf(system, systemOptions, options.nodes);
   const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
   if (options.heal === 'majority-first' && !virtualTime) {
-    const message = '--heal majority-first needs the simulator: a busy machine would look like a standstill';
+    const message = '--heal majority-first needs the simulator: a busy machine would look like a stuck cluster';
     throw new AssayError('bad-argument', message, 'Try --backend sim, or leave it out.');
   }
   if (options.audits && !options.schedule && episodesIn(options) === 0) {

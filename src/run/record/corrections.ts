@@ -46,7 +46,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 3,
-    what: 'which node a sequence removes, and when it renews keys',
+    what: 'which node a scripted scenario removes, and when it renews keys',
     affects: ({ options: { nemeses } }) =>
       nemeses.some(({ name, options }) => name === 'membership' && 'after' in options) ||
       (nemeses.some(({ options }) => options.after === 'calm' && !options.episode) &&
@@ -83,7 +83,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 4,
-    what: 'how long a sequence waits for service',
+    what: 'how long a scripted scenario waits for service',
     affects: ({ options: { nemeses, heal }, counts }) =>
       ('remove-member' in counts.faults && nemeses.some(({ options }) => options.until === 'served')) ||
       (heal === 'majority-first' && nemeses.some(({ options }) => 'after' in options)),
@@ -95,7 +95,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 4,
-    what: 'the probe of a reordering among duplicates',
+    what: 'how reordering is confirmed among duplicated messages',
     affects: ({ counts }) => 'reorder' in counts.faults && 'duplicate' in counts.faults,
   },
   {
@@ -105,7 +105,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 6,
-    what: 'the probe of a slow disk',
+    what: 'how a slow disk is confirmed',
     affects: ({ counts, checks }) =>
       'disk-slow' in counts.faults && checks.some(({ reason }) => reason === 'probe-failed'),
   },
@@ -121,14 +121,14 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 6,
-    what: 'which ends and panics of a node are crashes',
+    what: 'which exits and panics of a node count as crashes',
     affects: ({ facts, checks }) =>
       facts.programHash !== undefined &&
       checks.some(({ checker, verdict, facts }) => checker === CRASHES && (verdict !== 'valid' || 'excused' in facts)),
   },
   {
     revision: 7,
-    what: 'which places a fault waits for, and the operations during a hold',
+    what: 'which functions a fault waits for, and the operations during a thread pause',
     affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
   },
   {
@@ -144,7 +144,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 8,
-    what: 'the operations that audits and holds add, and which rare places a fault waits for',
+    what: 'the operations that data-loss checks and thread pauses add, and which rare functions a fault waits for',
     affects: ({ options }) =>
       options.audits === true || options.nemeses.some(({ options: own }) => own.at !== undefined),
   },
@@ -156,7 +156,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 8,
-    what: 'the digests that an audit asks Redis for',
+    what: 'the digests that a data-loss check asks Redis for',
     affects: ({ options }) => options.audits === true && options.system === 'redis',
   },
   {
@@ -168,7 +168,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 10,
-    what: 'what a fault excuses, and how a crash is quoted',
+    what: 'which findings a fault keeps from counting as violations, and how a crash is quoted',
     affects: ({ facts, checks }) =>
       facts.programHash !== undefined &&
       checks.some(
@@ -188,7 +188,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: SDK_TOOLS,
-    what: 'the set-up of test commands, and where assertions are heard',
+    what: 'the set-up of test commands, and where assertions are collected',
     affects: ({ counts, checks, options }) =>
       !predatesSdkTools(options) &&
       (counts.commands !== undefined ||
@@ -206,7 +206,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 13,
-    what: 'the probe of twins that speak TLS',
+    what: 'how the effect of twins that use TLS is confirmed',
     affects: ({ facts, counts }) => facts.systemCalls !== undefined && 'byzantine' in counts.faults,
   },
 ];

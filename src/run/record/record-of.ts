@@ -39,7 +39,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     verdict,
     narrative: finished
       ? narrate({ options, verdict, checks, counts, error }, durationUs - (run.loadStartUs ?? durationUs))
-      : ['This run has not ended: it is still in progress, or its harness was killed.'],
+      : ['This run has not ended: it is still in progress, or Assay was killed.'],
     checks,
     counts,
     facts,

@@ -45,10 +45,10 @@ export function relocated<Options extends RunOptions>(
   { workingFolder, archive }: Pick<RunRecord, 'workingFolder' | 'archive'>,
 ): Options {
   if (archive !== undefined) {
-    const wayOut = `Take its run into your project, and name ./run: tar -xf ${quote(archive)} run`;
+    const wayOut = `Extract the run into your project, and name ./run: tar -xf ${quote(archive)} run`;
     throw new AssayError(
       'bad-argument',
-      'this run was played from an archive, which only `replay` and `debug` open',
+      'this run was replayed from an archive, which only `replay` and `debug` open',
       wayOut,
     );
   }

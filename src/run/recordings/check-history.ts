@@ -77,7 +77,9 @@ async function withAllAnswers(
 
 async function checkFound({ files, notes }: Found, options: CheckOptions): Promise<CheckedHistory> {
   if (files.some(({ name }) => fileOfRun(name, HISTORY_FILE) !== undefined)) {
-    notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
+    notes.push(
+      "the run's own checkers and its trace were not used; to use them, pass only the run's folder, without --model",
+    );
   }
   try {
     const checked = await checkInOrder(files, options);
@@ -173,7 +175,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);
   }
   if (model === 'bank' && concluded.checker === 'bank-totals') {
-    notes.push('only the totals were judged: the order of the transfers needs the balances from --initial');
+    notes.push('only the totals were checked: the order of the transfers needs the balances from --initial');
   }
   const answers = requests.conclude();
   const service = next.done ? await neverSucceeded.conclude(options.model ? undefined : files[0]) : { notes: [] };

@@ -51,7 +51,7 @@ export async function checkRecordedRun(
   const needsTrace = checkers.some((checker) => checker.reads === 'trace');
   if (needsTrace && !hasTrace) {
     notes.push(
-      `there is no ${TRACE_FILE} in ${folder}, so only the clients' history is judged again; \`assay replay\` records the trace again`,
+      `there is no ${TRACE_FILE} in ${folder}, so only the clients' history is checked again; \`assay replay\` records the trace again`,
     );
   }
   let operations = 0;
@@ -115,9 +115,9 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
   );
   if (others.length === 0) return [];
   const named = others.map(
-    ({ checker, verdict, caveat }) => `${checker} (${caveat === 'not-judged' ? 'not judged' : verdict} in the run)`,
+    ({ checker, verdict, caveat }) => `${checker} (${caveat === 'not-judged' ? 'not checked' : verdict} in the run)`,
   );
-  return [`not judged again: ${named.join(', ')}`];
+  return [`not checked again: ${named.join(', ')}`];
 }
 
 /**

@@ -59,7 +59,9 @@ async function checkPartialTrace(
   const nodes = membersOf(survey.nodes, size);
   if (first.whole && survey.hasAllSteps) {
     if (first.header?.recorded !== undefined) {
-      files.notes.add('checked as a partial trace, because its header has "recorded"; without that, it is complete');
+      files.notes.add(
+        'checked as a partial trace, because its header has "recorded"; remove that field to check it as a complete trace',
+      );
     } else if (nodes.length > TRACE_LIMITS.nodesIfComplete) {
       files.notes.add(`checked as a partial trace, because it has more than ${TRACE_LIMITS.nodesIfComplete} nodes`);
     } else return checkTraceSteps(files, nodes, survey.checkers(nodes), { budgetMs, wasSurveyed: true });

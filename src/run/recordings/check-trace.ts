@@ -76,7 +76,7 @@ async function checkTraceOfRun(file: string, options: TraceOptions): Promise<Che
     }
     notes.push(`checked against the specification of ${spec}, with the options of this run of ${system.name}`);
   }
-  if (traceCheckers.length === 0) throw noTrace(system.name, '`assay check` judges the rest of the run.');
+  if (traceCheckers.length === 0) throw noTrace(system.name, '`assay check` checks the rest of the run.');
   const faults = needsFaults ? await readFaults(recordedFile(join(dirname(file), HISTORY_FILE))) : [];
   for (const fault of faults) for (const checker of traceCheckers) checker.afterFault?.(fault);
   return checkTraceSteps(new TraceFiles([file], notes), nodes, traceCheckers, options);
@@ -102,7 +102,11 @@ function noTrace(system: string, wayOut: string): AssayError {
 function requireFiles(targets: readonly string[], { system }: TraceOptions): void {
   const folder = targets.find(isFolder);
   if (folder !== undefined) {
-    throw new AssayError('bad-argument', `${folder} is a folder: only one run is judged at a time`, 'Name it alone.');
+    throw new AssayError(
+      'bad-argument',
+      `${folder} is a folder: only one run is checked at a time`,
+      'Pass only that folder.',
+    );
   }
   if (system !== undefined) {
     throw new AssayError('bad-argument', '--system takes a single file', 'Name one file, or use --spec instead.');

@@ -47,7 +47,7 @@ export class NeverSucceeded {
       .sort(([, left], [, right]) => right.tries - left.tries)
       .map(([f, kind]) => ({
         ...kind,
-        title: `no ${f} ever succeeded in ${count(kind.tries, 'try', 'tries')} (${kind.error})`,
+        title: `no ${f} ever succeeded in ${count(kind.tries, 'attempt')} (${kind.error})`,
       }));
     const notable = failed.filter(({ tries }) => tries >= NOTABLE_TRIES);
     const [worst] = failed;
@@ -61,7 +61,7 @@ export class NeverSucceeded {
       story: ['Maelstrom requires that each kind of operation succeeds at least once.'],
     }));
     const isSure = anomalies.length > 0;
-    const summary = `Maelstrom fails this run: ${worst.title}.${isSure ? '' : ' So few tries may have been unlucky.'}`;
+    const summary = `Maelstrom fails this run: ${worst.title}.${isSure ? '' : ' With so few attempts, that may be chance.'}`;
     const verdict = isSure
       ? ({ verdict: 'invalid' } as const)
       : ({ verdict: 'unknown', reason: 'thin-evidence' } as const);

@@ -13,7 +13,7 @@ export async function statedIsolation(log: Source | undefined, notes: string[]):
   notes.push(
     level === undefined
       ? `${log.name} asks for ${models}, for which Assay has no check; name a level with --isolation`
-      : `judged by ${level}, which ${log.name} asks for; --isolation sets another level`,
+      : `checked against ${level}, which ${log.name} asks for; --isolation sets another level`,
   );
   return level;
 }

@@ -37,9 +37,9 @@ export class UnjudgedEvents {
     const { operations, functions, others, kinds, model } = this;
     return [
       operations > 0 &&
-        `did not judge ${count(operations, 'operation')} (${[...functions].join(', ')}): ${model} has only ${ONLY[model]?.what}`,
+        `did not check ${count(operations, 'operation')} (${[...functions].join(', ')}): ${model} has only ${ONLY[model]?.what}`,
       others > 0 &&
-        `did not judge ${count(others, 'event')} (${[...kinds].join(', ')}): ${model} judges only operations`,
+        `did not check ${count(others, 'event')} (${[...kinds].join(', ')}): ${model} checks only operations`,
     ].filter((note) => typeof note === 'string');
   }
 }

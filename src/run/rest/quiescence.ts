@@ -67,5 +67,5 @@ export function whyNoQuiescence(run: RunContext, checks: CheckResult[]): string 
   if (verdict === 'invalid' && (needsOnlyVerdict || !isOnlySlow({ verdict, checks })))
     return 'the run was invalid already';
   const unhealed = run.liveness.unhealed();
-  return unhealed && `the harness never healed ${unhealed}`;
+  return unhealed && `Assay never healed ${unhealed}`;
 }

@@ -38,8 +38,8 @@ describe("a campaign's list of assertions", () => {
     expect(record.assertions?.at(-1)).toMatchObject({ message: 'second write', wasTrue: 4 });
     expect(describeAssertions(record.assertions)).toBe(
       'The program reported 4 assertions: 1 never reached, 1 never true, 2 held. ' +
-        'Gaps, which the verdict does not cover: "deep" (server/store.js:12), "huge" (server/store.js:12). ' +
-        'It does not declare all of its assertions, so Assay cannot know of others that were never reached.',
+        'Untested assertions, which the verdict does not cover: "deep" (server/store.js:12), "huge" (server/store.js:12). ' +
+        'The program does not declare all of its assertions, so Assay cannot know of others that were never reached.',
     );
     expect(renderCampaignHtml(record)).toMatch(/huge<br>.*?never true/);
   });

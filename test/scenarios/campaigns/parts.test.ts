@@ -104,7 +104,7 @@ it('a campaign whose clusters cannot start blames no checker', async () => {
   const small = await smallEnvironment();
   const backends = new Map([['sim', { ...simBackend, start: () => Promise.reject(new Error('no image')) }]]);
   const { record } = await certify(SMALL, { ...small, catalogue: { ...small.catalogue, backends } });
-  expect(causesOf(record.runs).map(({ name }) => name)).toEqual(['the harness stopped']);
+  expect(causesOf(record.runs).map(({ name }) => name)).toEqual(['Assay stopped']);
 });
 
 it('a campaign whose varied runs another version drew continues, keeps its plan, and says so', async () => {
@@ -114,5 +114,5 @@ it('a campaign whose varied runs another version drew continues, keeps its plan,
   writeFileSync(join(folder, 'campaign.json'), JSON.stringify({ ...record, plan: { ...record.plan, runs } }));
   const resumed = (await resumeCampaign(folder, await smallEnvironment())).record;
   expect(resumed).toMatchObject({ finished: true, plan: { runs } });
-  expect(resumed.leftOut.join()).toContain('varied runs as they were first drawn');
+  expect(resumed.leftOut.join()).toContain('randomized runs that were first planned');
 });

@@ -84,7 +84,7 @@ describe('a certification of a server in the simulator', () => {
     expect(record).toMatchObject({ verdict: 'valid', finished: true });
     expect(episodesOf(record)).toBeGreaterThanOrEqual(40);
     expect(episodesOf(record)).toBeLessThan(60);
-    expect(record.evidence?.summary).toContain(`The valid runs played ${episodesOf(record)} episodes`);
+    expect(record.evidence?.summary).toContain(`The valid runs completed ${episodesOf(record)} episodes`);
     expect(requests.filter(({ options }) => episodesIn(options) > 0).every(({ options }) => options.audits)).toBe(true);
     const wide = await certified({ width: 4 });
     expect(wide.requests.map(({ options }) => options)).toEqual(requests.map(({ options }) => options));
@@ -195,7 +195,7 @@ describe('a certification of a server in the simulator', () => {
     const first = await certified({ idles: 'stall', starves: 'loss' }, { variedRuns: 0 });
     const { environment } = await imagining({ store: first.environment.store });
     const { record } = await resumeCampaign(first.record.id, environment);
-    expect(record.evidence?.summary).toContain('(except held threads)');
+    expect(record.evidence?.summary).toContain('(except thread pauses)');
     expect(record.leftOut).toContain('held threads (its episode found no moment for the fault)');
   });
 

@@ -50,7 +50,7 @@ describe('a varied run', () => {
     const { record } = await certify({ ...SMALL, rate: 0.5, variedRuns: 3 }, await brokenWhen('none', () => false));
     expect(record.varied?.map(({ verdict }) => verdict)).toContain('unknown');
     expect(record).toMatchObject({ verdict: 'valid', finished: true, progress: { done: 4, of: 4 } });
-    expect(record.evidence?.summary).toContain('3 short varied runs found nothing');
+    expect(record.evidence?.summary).toContain('3 short randomized runs found nothing');
     expect(record.tally?.flatMap(({ reason }) => reason ?? [])).not.toContain('undecided');
   });
 

@@ -105,7 +105,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc') || lacksTool('pytho
   });
 
   inTurn(it).each([
-    ['none', 'outcomes', /no write|called no write/],
+    ['none', 'outcomes', /no write|reported no write/],
     ['waits', 'timeout', /did not answer a write within 6.50 s.*Answer each request within its `timeoutMs`/s],
     ['never-works', 'write', /exited with the code 1.*RuntimeError: out of luck/s],
     ['no-close', 'close', /KeyError.*has no `id`/s],

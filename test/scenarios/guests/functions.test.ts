@@ -69,7 +69,7 @@ function functionsIn(view: Functions | undefined): string[] | undefined {
 it('a fault cannot wait for a function where Assay sees none, nor for two things', async () => {
   const plan = (options: Record<string, string>) =>
     planRun(runOptions({ system: 'raft', backend: 'sim', nemeses: [{ name: 'kill', options }] }), catalogue);
-  await expect(plan({ at: 'becomeLeader' })).rejects.toThrow(/only Linux programs in the simulator show/);
+  await expect(plan({ at: 'becomeLeader' })).rejects.toThrow(/function calls only for Linux programs in the simulator/);
   await expect(plan({ at: 'becomeLeader', cue: 'ack' })).rejects.toThrow(/both "at" and "cue"/);
   await expect(plan({ entry: '2' })).rejects.toThrow(/needs a function/);
 });
@@ -121,7 +121,9 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
         const options = runOf(file, holds, 'cas');
         const { record, recorder, story } = await observed(options);
         expect(record.verdict).toBe('invalid');
-        expect(story[0]).toMatch(/^n1 is held for 30\.0 ms as it enters `(main\.|races::)?put` \(\w+\.\w+:\d+\)$/);
+        expect(story[0]).toMatch(
+          /^a thread of n1 is paused for 30\.0 ms as it enters `(main\.|races::)?put` \(\w+\.\w+:\d+\)$/,
+        );
         expect((await observed({ ...options, systemOptions: { bin: file, race: 'none' } })).record.verdict).toBe(
           'valid',
         );
@@ -198,7 +200,10 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
 
   it('a name that is not there is refused, with the nearest ones', async () => {
     const { error } = await performTrial(runOf(bin, { kill: { at: 'compare_and_swap' } }), environment);
-    expect(error).toMatchObject({ code: 'bad-option', wayOut: expect.stringMatching(/nearest are compare_and_set/) });
+    expect(error).toMatchObject({
+      code: 'bad-option',
+      wayOut: expect.stringMatching(/most similar names are compare_and_set/),
+    });
   });
 
   it('a count without debug information says what it misses', async () => {

@@ -225,7 +225,7 @@ describe.skipIf(lacks)('test commands', () => {
     const catalogue = { ...environment.catalogue, nemeses: new Map([[mine.name, mine]]) };
     const nemeses = [{ name: 'mine', options: { interval: '100ms' } }];
     const { record } = await perform({ ...environment, catalogue }, { nemeses });
-    expect(record.error?.message).toContain('cannot strike client, which is a companion');
+    expect(record.error?.message).toContain('cannot target client, which is an auxiliary machine');
   });
 
   it('are refused if one is not executable', async () => {
@@ -282,7 +282,7 @@ describe.skipIf(lacks)('test commands', () => {
   it("do not start without the set-up's event", async () => {
     const setUp = setUpWith({ parallel_driver_a: '' }, { start: 'exit 7' });
     const { record, steps } = await perform(setUp, { startTimeoutMs: 3000 });
-    const message = expect.stringMatching(/the set-up's event.*the command of client ended with exit code 7/);
+    const message = expect.stringMatching(/the setup-complete event.*the command of client ended with exit code 7/);
     expect(record.error).toMatchObject({ code: 'not-ready', message });
     expect(steps).toEqual([]);
   });
@@ -408,7 +408,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(record.verdict).toBe('valid');
     expect(describeHunted(record).slice(1, 3)).toEqual([
       'Commands: main/finally_count 4 times; main/singleton_driver_add 4 times under kill, pause and power.',
-      '4 runs reached an eventually_ or a finally_.',
+      '4 runs reached an eventually_ or finally_ command.',
     ]);
   });
 

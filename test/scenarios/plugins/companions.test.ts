@@ -34,10 +34,10 @@ describe.skipIf(await lacksSupervisor())('a fault that names a companion', () =>
 
   it('is refused if it is only for nodes, or the name is wrong', async () => {
     const full: Fault = { kind: 'disk-full', nodes: ['tools'] };
-    await expect(play(full)).rejects.toThrow('fault 1 of the schedule (disk-full) cannot strike tools');
+    await expect(play(full)).rejects.toThrow('fault 1 of the schedule (disk-full) cannot target tools');
     await expect(play({ kind: 'kill', nodes: ['tool'] })).rejects.toThrow('names the node tool');
     const faults = sparingCompanions({ inject: () => expect.unreachable() }, ['tools']);
-    await expect(faults.inject(full)).rejects.toThrow('the fault disk-full of a nemesis cannot strike tools');
+    await expect(faults.inject(full)).rejects.toThrow('the fault disk-full of a nemesis cannot target tools');
   });
 
   it('leaves no quorum that must serve, because the clients may run there', () => {

@@ -56,7 +56,7 @@ describe("a plugin with the name of one of Assay's own", () => {
     const { folder } = await certify(SMALL, { signal, ...environment });
     const verify = (depth: 'histories' | 'replay') =>
       verifyCertificate(join(folder, 'certificate.json'), { catalogue: own, signal, budgetMs: 60_000, depth });
-    expect((await verify('histories')).proved).toContain('2 histories judged again, with the same verdicts.');
+    expect((await verify('histories')).proved).toContain('2 histories checked again, with the same verdicts.');
     expect((await verify('replay')).unchecked).toEqual([expect.stringContaining('the code of the nemesis kill')]);
   });
 

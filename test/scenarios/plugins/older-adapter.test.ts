@@ -44,7 +44,7 @@ describe('an adapter whose commit index restarts with each term', () => {
     const { verdict, narrative, checks } = await run(() => true);
     expect(checks.find(({ checker }) => checker === 'catch-up')?.caveat).toBe('not-judged');
     expect(verdict).toBe('valid');
-    expect(narrative[1]).toMatch(/^Warning of reported-status: The adapter's `commitIndex` seems to be a counter/);
+    expect(narrative[1]).toMatch(/^Warning from reported-status: The adapter's `commitIndex` seems to be a counter/);
   });
 
   it('on one node only is invalid, by the status alone', async () => {
@@ -54,7 +54,7 @@ describe('an adapter whose commit index restarts with each term', () => {
   });
 
   restInTurn(it).each<[string, (node: NodeId) => boolean, RegExp]>([
-    ['the warning', () => true, /Warning of reported-status in 2 of 3 runs.*Not judged, or only in part: catch-up/s],
+    ['the warning', () => true, /Warning from reported-status in 2 of 3 runs.*Not checked, or only in part: catch-up/s],
     ['that the violation rests on the status', (node) => node === 'n2', /Violations in 1 run: This rests on the nodes/],
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {
     const small = withPlugins(catalogue, ({ name }) => ['register', 'partition'].includes(name));

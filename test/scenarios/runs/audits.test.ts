@@ -193,7 +193,7 @@ it.each([
 
 it.each([
   [run([], { audits: true }), '--audit needs episodes'],
-  [run([], { nemeses: [KILL] }), 'nemesis kill with after=episode needs its episode'],
+  [run([], { nemeses: [KILL] }), 'nemesis kill with after=episode needs an episode number'],
   [
     run([[{ name: 'pause', options: KILL.options }]]),
     'nemesis pause with after=episode must crash nodes or slow their disks',

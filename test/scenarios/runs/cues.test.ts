@@ -76,7 +76,9 @@ describe('a round with a cue', () => {
   });
 
   it('needs the cue `rare` for an order, and two kinds of messages in it', async () => {
-    await expect(planRun(optionsWith('kill:order=A/B'), all)).rejects.toThrow('"order" of nemesis kill needs its cue');
+    await expect(planRun(optionsWith('kill:order=A/B'), all)).rejects.toThrow(
+      '"order" of nemesis kill needs the option "cue"',
+    );
     await expect(planRun(optionsWith('kill:cue=rare,order=A'), all)).rejects.toThrow('must be two kinds of messages');
   });
 

@@ -177,8 +177,8 @@ it('other nodes read first only with a restricted load, and their command says i
 });
 
 it.each([
-  [{ load: 'reads' }, { audits: false }, 'nemesis kill with load=reads needs its episode'],
-  [{ load: 'none', episode: '1', cue: 'ack' }, {}, 'would wait in vain for cue=ack'],
+  [{ load: 'reads' }, { audits: false }, 'nemesis kill with load=reads needs an episode number'],
+  [{ load: 'none', episode: '1', cue: 'ack' }, {}, 'sends no updates, so cue=ack would never trigger'],
   [{ load: 'none', episode: '1' }, { nodeClients: 2 }, 'cannot restrict the clients of each node'],
 ])('a load that cannot be had is refused (%#)', async (options, others, message) => {
   await expect(planRun(run([], { nemeses: [{ name: 'kill', options }], ...others }), CATALOGUE)).rejects.toThrow(

@@ -80,5 +80,5 @@ it('a run whose episodes inject nothing is unknown', async () => {
 
 it('a fault that is never healed cannot be in an episode', async () => {
   const nemeses = [{ name: 'byzantine', options: { stay: 'true', episode: '1' } }];
-  await expect(played(runOptions({ system: 'pbft', nodes: 4, nemeses }))).rejects.toThrow('cannot play in an episode');
+  await expect(played(runOptions({ system: 'pbft', nodes: 4, nemeses }))).rejects.toThrow('cannot run in an episode');
 });

@@ -125,7 +125,7 @@ describe('a sequence of faults', () => {
   });
 
   it.each([
-    ['kill:until=served', 'needs a sequence'],
+    ['kill:until=served', 'needs the option "after"'],
     ['kill:after=calm,rounds=2', 'cannot have both "after" and "rounds"'],
   ])('%s is refused', async (nemesis, message) => {
     await expect(planRun(optionsWith(nemesis), catalogue)).rejects.toThrow(message);

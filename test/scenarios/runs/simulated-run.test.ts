@@ -63,7 +63,7 @@ describe('a run in the simulator', () => {
     });
     const judged = record.checks.filter(({ checker }) => checked.checks.some((check) => check.checker === checker));
     expect(checked.checks.map(({ verdict }) => verdict)).toEqual(judged.map(({ verdict }) => verdict));
-    expect(checked.notes).toEqual(['not judged again: evidence (valid in the run)']);
+    expect(checked.notes).toEqual(['not checked again: evidence (valid in the run)']);
   });
 
   it('whose report cannot be written is still invalid if there is a violation, and otherwise unknown', async () => {

@@ -97,7 +97,7 @@ inTurn(it)(
     const record = await run(options, new ResultsStore(temporaryFolder()));
     const printed = renderVerdict(record, { color: false, columns: 200 });
     expect(printed).toMatch(/^INVALID +\d+ acknowledged elements of the cluster were lost/);
-    expect(printed).toMatch(/The harness stopped: .* a read of a set must return a list/);
+    expect(printed).toMatch(/Assay stopped: .* a read of a set must return a list/);
     expect(record.error?.wayOut).toMatch(/^Look up that operation in the report/);
   },
 );

@@ -117,7 +117,7 @@ it('with a limit, crashes strike only the traitor, which is chosen first, and th
   const { record, struck } = await watched(store(nemeses, { mostFaulty: 1 }));
   expect([struck('byzantine'), struck('kill')]).toEqual([['n2'], ['n2']]);
   expect(record.facts.notTested).toContain(
-    `traitors and crashes on more than 1 node in a run (other nodes were spared ${record.counts.spared} times)`,
+    `traitors and crashes on more than 1 node in a run (a fault skipped another node ${record.counts.spared} times)`,
   );
   expect(record.replay).toContain('--most-faulty 1');
 });

@@ -82,7 +82,7 @@ describe('a failure that a campaign found', () => {
     const { shrink } = await foundOn(simBackend);
     const unstoredFile = join(temporaryFolder(), 'left.json');
     const { gaveUp, unstored } = await shrink({ unstoredFile, leftMs: () => 0 });
-    expect(gaveUp).toBe('Shrinking gave up: its time ended before any schedule had shown the failure again.');
+    expect(gaveUp).toBe('Shrinking gave up: time ran out before any schedule showed the failure again.');
     expect(unstored).toMatch(/assay replay .*left.json/);
     const replayed = await performTrial(await readScheduleFile(unstoredFile), {
       catalogue: all,

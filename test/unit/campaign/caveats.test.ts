@@ -72,7 +72,7 @@ describe('a hunt', () => {
       read(store.path, second, 'report.html'),
       listed.join(),
     ])
-      expect(text).toMatch(/Excused because [^:]+: db-a said torn/);
+      expect(text).toMatch(/Not counted as a violation because [^:]+: db-a said torn/);
   });
 
   it('leaves `latest` at its failure, though an example came later', async () => {

@@ -109,7 +109,7 @@ describe('a failing run', () => {
     ]);
     expect(renderUnusual(unusual)).not.toMatch(/recovering|tiny|slow/);
     expect(renderUnusual(compared([logged(22, 'recovering')], { valid: tally(20) }), 200)).toMatch(
-      /no line or function stands out\.\n.*recovering.* It may come with any kill: valid runs had too few to tell\.$/,
+      /no line or function stands out\.\n.*recovering.* It may be normal after any kill: the valid runs had too few such faults to rule that out\.$/,
     );
   });
 
@@ -142,10 +142,12 @@ describe('a failing run', () => {
 
   it('says how little it was compared with, and prefers whole valid runs to the episodes of failing ones', () => {
     const lines = [logged(3, 'bad header')];
-    expect(renderUnusual(compared(lines, {}))).toContain('There is no valid run or episode to compare it with.');
+    expect(renderUnusual(compared(lines, {}))).toContain(
+      'There is no valid run or episode to compare the failure with.',
+    );
     const beginnings = { ...tally(1), episodes: 3 };
     expect(renderUnusual(compared(lines, { beginnings }), 200)).toContain(
-      '3 valid episodes from before violations. That is few',
+      '3 valid episodes from before violations. With so few',
     );
     const tainted = { ...beginnings, ...tally(1, { 'bad header': [1] }) };
     expect(textsOf(compared(lines, { beginnings: tainted, valid: tally(9) }))).toEqual([]);
@@ -156,7 +158,7 @@ describe('a failing run', () => {
     const valid = tally(5, { retrying: [5, 4], 'slow disk': [1], 'late vote': [1], 'long queue': [1] });
     const beginnings = { ...tally(1, { retrying: [1, 6] }), episodes: 3 };
     expect(renderUnusual(compared([logged(3, 'retrying', 900)], { valid, beginnings }), 200).split('\n')).toEqual([
-      '  What is unusual. Compared with 5 valid runs and 3 valid episodes from before violations. Even a valid run has about 1 line or function that no other has.',
+      '  What is unusual. Compared with 5 valid runs and 3 valid episodes from before violations. Even a valid run has about 1 line or function that no other run has.',
       '   - 3.000 s: n2 logs “retrying”, the first of 900 times; at most 6 times in a valid run or episode',
     ]);
   });
@@ -166,7 +168,7 @@ describe('a failing run', () => {
     const failing = [{ failure, tally: tally(4, { '--preVote=true': [4], '--reads=log': [4] }) }];
     const drawn = { preVote: 'true', reads: 'log', election: '37ms', batch: '900' };
     expect(renderUnusual(compared([], { valid, failing }, { drawn, kept: ['election'] }), 200).split('\n')).toEqual([
-      '  All 4 runs that first failed this way drew `--pre-vote true`, but only 5 of 50 valid runs did.',
+      '  All 4 runs that first failed this way used `--pre-vote true`, but only 5 of 50 valid runs did.',
       '  Shrinking could not reset `--election 37ms`. The failure needs it, or the timing that it gives.',
     ]);
     expect(compared([], { valid }, { drawn })).toBeUndefined();

@@ -97,7 +97,7 @@ it('faults that hit a cluster which had long served nobody are one step of its s
   const pauses = faultsFrom(60, 22, { kind: 'pause', nodes: ['n1'] });
   expect(told([...refused, ...pauses], 'availability')).toEqual({
     story: [
-      '60.000 s: the cluster has served nobody for 60.00 s without a fault, so 22 later faults (pause) are left out here.',
+      '60.000 s: the cluster has served no client for 60.00 s without a fault, so 22 later faults (pause) are left out here.',
       '100.000 s: it fails.',
     ],
     triggers: undefined,

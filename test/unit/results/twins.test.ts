@@ -117,7 +117,9 @@ describe('the summary of traitors', () => {
 
   it('does not call a twin idle that was never probed', () => {
     const periods = periodsOf(copied(1, undefined));
-    expect(describeTraitors(periods)).toBe('n1 had the twin n1′ from 1.00 s on (the run ended before the probe).');
+    expect(describeTraitors(periods)).toBe(
+      'n1 had the twin n1′ from 1.00 s on (the run ended before Assay could confirm the effect).',
+    );
     expect(idleTreasons(periods).size).toBe(0);
   });
 });

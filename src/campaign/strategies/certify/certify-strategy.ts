@@ -151,7 +151,7 @@ export class CertifyStrategy implements Strategy {
   private notePairsLeftOut({ options }: CampaignStep): void {
     const { record, planned } = this;
     if (!restartsTooSlowly(planned.options.profile, record.calibration ?? {})) return;
-    const text = `most pairs of faults that both take a node away, on ${options.backend} (restarts are slow; --profile standard has them)`;
+    const text = `most pairs of faults that each take a node down, on ${options.backend} (restarts are slow; --profile standard tests them)`;
     record.leftOut = [...new Set([text, ...record.leftOut])];
   }
 

@@ -91,7 +91,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
   });
 }
 
-const REDRAWN = 'some varied runs as they were first drawn (this version of Assay draws others in their place)';
+const REDRAWN = 'some of the randomized runs that were first planned (this version of Assay chooses different ones)';
 
 /**
  * The part of a plan that must be unchanged for a campaign to resume. Varied runs are compared by title only, because

@@ -66,10 +66,10 @@ export async function choosePlugins(
     isNarrowed: named !== undefined && ofFolder.length + broken.length > joining.length,
     leftOut: [
       ...untestedWithoutStatus(system),
-      ...(others.length > 0 ? [`${others.join(', ')} of the working folder (not named in ${flag})`] : []),
+      ...(others.length > 0 ? [`${others.join(', ')} in the working folder (not named in ${flag})`] : []),
       ...ofFolder.flatMap((plugin) => {
         const obstacle = obstacleOf(plugin, system);
-        return obstacle === undefined ? [] : [`${plugin.name} of the working folder (it ${obstacle})`];
+        return obstacle === undefined ? [] : [`${plugin.name} in the working folder (it ${obstacle})`];
       }),
     ],
   };
@@ -92,7 +92,7 @@ function requireUsable(name: string, all: Catalogue, system: System, flag: strin
   if (obstacles.includes(undefined)) return;
   if (obstacles.length > 0) {
     const kind = all.workloads.has(name) ? 'workload' : 'nemesis';
-    throw new AssayError('unsupported', `${kind} ${name} ${obstacles[0]}`, 'Do not name it.');
+    throw new AssayError('unsupported', `${kind} ${name} ${obstacles[0]}`, 'Remove it from the list.');
   }
   if (name === 'none' || name === 'all') {
     throw new AssayError(

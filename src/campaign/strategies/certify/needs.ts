@@ -8,6 +8,7 @@ import type {
   Shard,
 } from '../../../results/store/campaign-record.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
+import { plainName } from '../../../results/words/plain-name.js';
 import { isOfShard } from '../../campaign.js';
 import { ALL_CLASSICS } from '../../drawing/classics.js';
 import { workloadNameOf } from './campaign-step.js';
@@ -84,14 +85,14 @@ export function judgeNeeds(
   const played = episodesPlayed(needs, record.runs);
   if (isMet(lack)) {
     const idle = idleClassics(record);
-    const except = idle.length > 0 ? ` (except ${enumerated(idle)})` : '';
-    const each = `each classic fault that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
-    return { verdict: 'valid', summary: `The valid runs played ${count(played, 'episode')}, with ${each}.` };
+    const except = idle.length > 0 ? ` (except ${enumerated(idle.map(plainName))})` : '';
+    const each = `each standard fault scenario that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
+    return { verdict: 'valid', summary: `The valid runs completed ${count(played, 'episode')}, with ${each}.` };
   }
   const list = (what: string, names: readonly string[]) => (names.length > 0 ? [`${what} (${enumerated(names)})`] : []);
   const missing = [
-    ...list('classic faults', lack.classics),
-    ...list('enough faults, or acknowledged operations under them, of some kinds', lack.kinds),
+    ...list('standard fault scenarios', lack.classics.map(plainName)),
+    ...list('enough injections or acknowledged operations for some kinds of fault', lack.kinds),
     ...list('nemeses', lack.nemeses),
     ...list('enough episodes of some workloads', lack.workloads),
     ...(lack.episodes > 0 ? [`${grouped(lack.episodes)} of ${count(needs.episodes, 'episode')}`] : []),

@@ -23,7 +23,7 @@ export function tooFewOperationsUnderFaults(faults: CampaignPlan['faults'], runs
     verdict: 'unknown',
     summary: `Inconclusive. At least ${MIN_ACKNOWLEDGED} operations must be acknowledged under each kind of fault, but there were only ${tooFew.join(', ')}.`,
     wayOut: hardly.some(({ kind, acknowledged }) => kind === 'byzantine' && acknowledged === 0)
-      ? 'Programs get traitors only with --backend sim, and twins count only once they have said different things.'
+      ? 'Your program can run as a traitor only with --backend sim. A twin counts only after it and its original have sent conflicting messages.'
       : 'Certify again with a longer profile, or on a machine that is less busy.',
   };
 }

@@ -1,4 +1,5 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
+import { plainName } from '../../../results/words/plain-name.js';
 import { type Catalogue, namesOf, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
@@ -36,7 +37,9 @@ export function trim(
     if (!isBuiltIn(step, catalogue)) return [step];
     if (!traitsOf(backend, catalogue).virtualTime) {
       if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(options, place)) return [step];
-      leftOut.add(`${step.paced?.label} on ${backend} (--backend ${backend} alone has that run)`);
+      leftOut.add(
+        `${plainName(step.paced?.label ?? '')} on ${backend} (to include this run, pass only --backend ${backend})`,
+      );
       return [];
     }
     // The last run of a workload has all nemeses.

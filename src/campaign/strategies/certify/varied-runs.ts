@@ -45,7 +45,7 @@ export async function planVariedRuns(
   const { onlyWorkload: workload } = options;
   const isUsers = workload && catalogue.workloads.get(workload.name) !== all.workloads.get(workload.name);
   if (isUsers || (!workload && workloadsFor(system, catalogue).length === 0)) {
-    return { steps: [], leftOut: ["varied runs (they need one of Assay's own workloads)"] };
+    return { steps: [], leftOut: ["randomized runs (they need one of Assay's own workloads)"] };
   }
   const { systemOptions } = options;
   const isVariable = variesOptions(system) === true;
@@ -92,10 +92,13 @@ export async function planVariedRuns(
   }
   const leftOut: string[] = [];
   const impossible = options.variedRuns - steps.length;
-  if (impossible > 0) leftOut.push(`${count(impossible, 'varied run')} (the drawn options did not fit the given ones)`);
+  if (impossible > 0)
+    leftOut.push(
+      `${count(impossible, 'randomized run')} (the random options conflicted with the options that you passed)`,
+    );
   if (!isVariable && !adapts) {
     leftOut.push(
-      `other options and cluster sizes of ${system.name} (if it tolerates all, add \`varies: true\` to its adapter)`,
+      `other options and cluster sizes of ${system.name} (if it supports all of them, add \`varies: true\` to its adapter)`,
     );
   }
   return { steps, leftOut };
@@ -126,8 +129,8 @@ export function isHarder(run: RunOptions, drawn: RunOptions): boolean {
 export function describeVariedRuns(varied: readonly VariedRun[]): string {
   const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
   const excused = varied.filter(({ doubt }) => doubt?.reason === 'excused').length;
-  const slow = excused > 0 ? ` but slow service in ${grouped(excused)}, which their load may explain` : '';
-  const all = `${count(varied.length, 'short varied run')} found nothing${slow}`;
+  const slow = excused > 0 ? ` except slow service in ${grouped(excused)}, which heavy load may explain` : '';
+  const all = `${count(varied.length, 'short randomized run')} found nothing${slow}`;
   if (valid.length === 0) return `${all}; none had enough evidence.`;
   const distinct = (of: (run: RunOptions) => number) => [...new Set(valid.map(of))].sort((a, b) => a - b);
   const clients = distinct(({ concurrency }) => concurrency);

@@ -66,7 +66,7 @@ export async function startsOf(
   return {
     plain,
     leftOut: [
-      ...(mostFaulty ? ['traitors (`assay hunt` has them)'] : []),
+      ...(mostFaulty ? ['traitors (`assay hunt` tests them)'] : []),
       ...(mostFaulty && drawer.target.limitsCrashes ? [beyondLimit(mostFaulty)] : []),
     ],
     drawn: async (dive) =>

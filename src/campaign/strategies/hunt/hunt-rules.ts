@@ -22,7 +22,9 @@ const MARGIN = 1.5;
 export const HUNT_RULES: Rules = {
   conclude(record) {
     const { finished, search, tally = [], hunt: state } = record;
-    const played = search?.laterSchedules ? `played ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, ` : '';
+    const played = search?.laterSchedules
+      ? `executed ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, `
+      : '';
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
@@ -87,8 +89,8 @@ function tooFewRuns(record: CampaignRecord): CampaignEvidence | undefined {
   const budget = seconds > 90 ? `${Math.ceil(seconds / 60)}m` : `${seconds}s`;
   return {
     verdict: 'unknown',
-    summary: `Inconclusive: too few runs. The hunt finished ${count(finished, 'run')}${played > finished ? ` with ${played} schedules of faults` : ''}, and needs ${least}.`,
-    wayOut: `At this speed, --budget ${budget} ${finished > 0 ? 'would do' : 'is the least that could do'}.`,
+    summary: `Inconclusive: too few runs. The hunt finished ${count(finished, 'run')}${played > finished ? ` with ${played} fault schedules` : ''}, and needs ${least}.`,
+    wayOut: `At this speed, --budget ${budget} ${finished > 0 ? 'should be enough' : 'is the minimum'}.`,
   };
 }
 
@@ -100,17 +102,17 @@ function neverClosed({ hunt }: CampaignRecord): CampaignEvidence | undefined {
     verdict: 'unknown',
     summary: `Inconclusive: no run reached ${closing.join(' or ')}.`,
     wayOut:
-      'A finally_ needs all other commands to end by themselves. If faults kill them with their nodes, give --without kill,power.',
+      'A finally_ command runs only if all other commands exit by themselves. If faults kill those commands with their nodes, pass --without kill,power.',
   };
 }
 
 function describeTiming(timing: Calibration | undefined): string {
   if (timing?.electionMs === undefined || timing.leaderless) return '';
-  return ` Faults were scaled to an election of ${formatDuration(usFromMs(timing.electionMs))}.`;
+  return ` Faults were scaled to an election time of ${formatDuration(usFromMs(timing.electionMs))}.`;
 }
 
 function describeGuests(twice = 0, changedAfter: number | undefined): string {
   const same = twice > 0 ? ` ${count(twice, 'run')} began with the same events when run twice.` : '';
   if (changedAfter === undefined) return same;
-  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to judge only the current one.`;
+  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to test only the current one.`;
 }

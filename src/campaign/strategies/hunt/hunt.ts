@@ -72,7 +72,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const classics = hasClients && families === FAMILIES && { classics: unplayedClassics(hasTwins) };
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...classics };
   const unwanted = without.map((name) => `${name} (left out by --without)`);
-  if (hasClients && system.testCommands) unwanted.push(`the test commands (give --workload ${TEST_COMMANDS})`);
+  if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await sparedBy(drawer.target))])];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;

@@ -35,7 +35,7 @@ export const REPEAT: Rules = {
     if (!finished || shard || !proof) return { finished, progress };
     const evidence = evidenceOf(proof, runs, progress.done < progress.of);
     if (varied.length > 0) {
-      evidence.summary += ` Not counted: ${count(varied.length, 'varied run')} with slow service, which the campaign did not judge either.`;
+      evidence.summary += ` Not counted: ${count(varied.length, 'randomized run')} with slow service, which the campaign did not count either.`;
     }
     return { finished, progress, evidence };
   },
@@ -75,7 +75,8 @@ function evidenceOf(
   }
   const clean = drawn.filter(({ verdict }) => verdict === 'valid').length;
   const confidence = confidenceOf(chanceOfLuck(rate, clean));
-  const condition = 'assumed' in rate ? `, if it used to occur in ${percent(rate.assumed)} of all runs or more` : '';
+  const condition =
+    'assumed' in rate ? `, assuming that it used to occur in at least ${percent(rate.assumed)} of runs` : '';
   const summary = `${count(clean, 'clean run')} with new seeds give a confidence of ${confidence} that the failure is gone${condition}.`;
   if (clean >= needed) return { verdict: 'valid', summary };
   const way = hasMore

@@ -75,7 +75,7 @@ export function describePlan(tried: TriedFailure, tryMs: number | undefined): st
   const time = tryMs
     ? ` That takes at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
     : '';
-  return `${nameOf(tried.failure)}: ${tries(reached)} must reach its decisive moment without it.${time} ${describeBefore(tried)}`;
+  return `${nameOf(tried.failure)}: ${tries(reached)} must reach the situation that triggered the bug, and pass.${time} ${describeBefore(tried)}`;
 }
 
 function describe(tried: TriedFailure, after: Measurement): string {
@@ -93,8 +93,8 @@ function describeGone(tried: TriedFailure, after: Measurement): string {
   const confidence = confidenceOf(luckOf(after, before));
   const evidence =
     lacking(after, before).otherCourse > 0
-      ? `${tries(after.reached)} with other timings reached its decisive moment without it.`
-      : `The change alters the course: mostly, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings had all faults without the failure, and so had ${grouped(after.wide)} at another pace.`;
+      ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
+      : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed, as did ${grouped(after.wide)} at a different pace.`;
   return `${confidence}. ${evidence} ${describeBefore(tried)}`;
 }
 
@@ -102,17 +102,17 @@ function describeUndecided(tried: TriedFailure, after: Measurement): string {
   const before = beforeOf(tried);
   const clean = `It did not occur in ${tries(after.tries)}`;
   if (!('assumed' in before) && before.reached === 0 && !tried.isSettled) return `${clean}.`;
-  if (isRare(tried)) return `${clean}, but that says little. ${describeBefore(tried)}`;
+  if (isRare(tried)) return `${clean}, but that is weak evidence. ${describeBefore(tried)}`;
   const miss = commonestMiss(tried);
-  const needed = `${grouped(after.reached)} with other timings reached its decisive moment, and ${grouped(neededAfter(before).reached)} must`;
-  return `${clean}, but only ${needed}.${miss ? ` In others, ${miss}.` : ''} ${describeBefore(tried)}`;
+  const needed = `${grouped(after.reached)} with other timings reached the situation that triggered the bug, and the proof needs ${grouped(neededAfter(before).reached)}`;
+  return `${clean}, but only ${needed}.${miss ? ` In other attempts, ${miss}.` : ''} ${describeBefore(tried)}`;
 }
 
 function describeBefore({ assumed, before }: TriedFailure): string {
   if (assumed)
-    return `It is assumed to have occurred in ${percent(assumed.rate)} of such tries, because ${assumed.why}.`;
+    return `Assay assumes that the failure used to occur in ${percent(assumed.rate)} of such attempts, because ${assumed.why}.`;
   const { failed, tries: all, reached } = measurementOf(before.filter(({ kind }) => kind === undefined));
-  const ofThem = reached < all ? `, of which ${grouped(reached)} reached the moment` : '';
+  const ofThem = reached < all ? `, of which ${grouped(reached)} reached the triggering situation` : '';
   return `Before the change, it occurred in ${grouped(failed)} of ${tries(all)} with other timings${ofThem}.`;
 }
 
@@ -123,11 +123,11 @@ function isRare(tried: TriedFailure): boolean {
 }
 
 function wayOn(tried: TriedFailure, measures: boolean, hunt: string): string {
-  if (!tried.isSettled) return 'The proof has tries left: continue it with --resume.';
-  if (measures) return 'Without --runs, the proof makes as many tries as it needs.';
+  if (!tried.isSettled) return 'The proof has attempts left: continue it with --resume.';
+  if (measures) return 'Without --runs, the proof makes as many attempts as it needs.';
   if (isRare(tried))
     return `This schedule needs a rare timing. Name another run with the same failure, or search the new build: ${hunt}.`;
-  return `The schedule does not fit the new build. Search that again: ${hunt}.`;
+  return `The schedule does not fit the new build. Hunt for the bug in the new build: ${hunt}.`;
 }
 
 /** Times and nodes differ from try to try, so this compares the reasons without them. */
@@ -139,5 +139,5 @@ function commonestMiss({ after }: TriedFailure): string | undefined {
 }
 
 function tries(number: number): string {
-  return count(number, 'try', 'tries');
+  return count(number, 'attempt');
 }

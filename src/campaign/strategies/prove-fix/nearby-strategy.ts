@@ -107,7 +107,7 @@ export class NearbyStrategy implements Strategy {
           return await peek({ ...request, keeps: 'never' }, (progress) => onProgress?.(progress, position));
         }),
     };
-    onPlan?.(`${nameOf(failure)}: measuring how often it occurs without the change, in up to ${limits.old} tries.`);
+    onPlan?.(`${nameOf(failure)}: measuring how often it occurs without the change, in up to ${limits.old} attempts.`);
     if (traitsOf(options.backend, catalogue).replayable) {
       const [same] = await triesOf(options, build, { kind: 'close', mostTries: 1 });
       if (same && same.outcome !== 'failed') {

@@ -48,8 +48,8 @@ export async function planTries(
   if (isMeasured || (!hasOld && before.length >= TELLING_TRIES)) return { ...tried, before, isInherited: true };
   if (hasOld) return tried;
   const why = isSame(oldHash)
-    ? 'no option, such as --bin, tells the new build from the old one'
-    : 'the old program is no longer in its place. To have it measured, put it back and name the new one with --bin';
+    ? 'no option, such as --bin, distinguishes the new build from the old one'
+    : 'the old program is no longer at its path. To measure the real rate, put the old program back and pass the new one with --bin';
   return { ...tried, assumed: { rate: limitsFor(options, environment).assumed, why } };
 }
 
@@ -70,7 +70,7 @@ async function shrunkFirst(
 ): Promise<RunOptions | undefined> {
   const found = await unshrunk?.readRecord();
   if (!found?.virtualTime || shard || store.named(found.id).length === 0) return undefined;
-  onPlan?.(`${nameOf(failure)}: shrinking its run first, so that tries are short.`);
+  onPlan?.(`${nameOf(failure)}: shrinking its run first, so that attempts are short.`);
   const endMs = budget.spentMs() + Math.min(SHRINKING.mostMs, SHRINKING.shareOfBudget * budget.limitMs);
   const threads = ShrinkThreads.of(options, jobs, catalogue);
   const { story, gaveUp } = await shrinkFailure(found, failure, {
@@ -85,7 +85,8 @@ async function shrunkFirst(
     onProgress: (progress) => onProgress?.(progress, { number: 1, of: 0, title: `shrinking ${nameOf(failure)}` }),
   }).finally(() => threads?.close());
   const further = `npx --no assay shrink ${story?.runId ?? found.id} --budget 10m`;
-  if (gaveUp) onPlan?.(`${gaveUp} If the tries take too long, run \`${further}\`, and prove its result.`);
+  if (gaveUp)
+    onPlan?.(`${gaveUp} If the attempts take too long, run \`${further}\`, and pass the shrunk run to prove-fix.`);
   const shrunk = story && (await failureInRun(store.open(story.runId), failure));
   // The tries look for this failure, so a run that was shrunk to a related one does not serve.
   return shrunk && shrunk.failure.rule === failure.rule ? shrunk.options : undefined;

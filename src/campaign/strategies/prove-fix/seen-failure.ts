@@ -163,6 +163,6 @@ function noViolation(id: string): AssayError {
   return new AssayError(
     'bad-argument',
     `${id} found no violation, so there is no fix to prove`,
-    'Name a run or a campaign that is invalid. `assay serve` lists all.',
+    'Name a run or a campaign that is invalid. `assay serve` lists all results.',
   );
 }

@@ -42,7 +42,7 @@ export async function failureInFile(file: string): Promise<FailureToTry> {
   throw new AssayError(
     'bad-argument',
     `${file} names no violation, so there is no fix to prove`,
-    'Give its schedule a "shows", or name a run in which it failed.',
+    'Add the field "shows" to the schedule, or name a run in which the schedule failed.',
   );
 }
 

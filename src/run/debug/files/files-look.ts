@@ -75,7 +75,7 @@ export function filesLook(folder: string, print: (line: string) => void): Look {
         writeFileSync(join(hidden, INDEX_FILE), lines.join('\n'));
       });
       print(
-        `Wrote the nodes' files to ${folder}; its ${INDEX_FILE} lists every unsynced byte, and the writes at each cut.`,
+        `Wrote the nodes' files to ${folder}; its ${INDEX_FILE} lists every unsynced byte, and the writes that each power failure cut short.`,
       );
       for (const line of describe(disks, failures, false)) print(line);
     },
@@ -113,7 +113,7 @@ function describe(disks: ReadonlyMap<NodeId, DiskCopy>, failures: readonly Power
     (sum, id) => sum + (failures.find(({ node }) => node === id)?.number ?? 1) - 1,
     0,
   );
-  const earlier = `  Left out: ${count(leftOut, 'earlier power failure')}. An earlier --at has them.`;
+  const earlier = `  Left out: ${count(leftOut, 'earlier power failure')}. Pass an earlier --at to see them.`;
   return [...ofDisks, ...ofFailures, ...(leftOut > 0 ? [earlier] : [])];
 }
 

@@ -82,7 +82,7 @@ export class InspectorLook implements Look {
   async close(): Promise<void> {
     this.target?.order({ kind: 'close' });
     for (const script of this.scripts.values()) script.dispose();
-    const why = 'the console may have changed a node, or `assay replay` tells the cause';
+    const why = 'the console may have changed a node. If not, run `assay replay` to find the cause';
     if (this.record && this.target) this.print(describeComparison(this.record, this.flags.streamHash, why));
   }
 

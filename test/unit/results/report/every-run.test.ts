@@ -112,7 +112,7 @@ describe('a certification', () => {
   it('names a varied run without a folder that leaves its verdict open', () => {
     const campaign = certification(unknown(1, 'drawn', 'harness'));
     expect(wordsOf(renderCampaignHtml(campaign))).toContain(
-      '1 of 13 runs leaves the verdict open: 1 not finished by the harness. The first: the first drawn run. It had harness.',
+      '1 of 13 runs leaves the verdict open: 1 that Assay could not finish. The first: the first drawn run. It had harness.',
     );
     expect(campaignJunit(campaign)).toMatch(
       /<error type="unknown" message="1 run not finished[^>]*>replay: again-drawn-harness</,
@@ -122,7 +122,7 @@ describe('a certification', () => {
   it('is invalid, not unfinished, if it ended at its first violation', () => {
     const campaign = sampleCampaign([samples.invalid], { finished: false, progress: { done: 1, of: 144 } });
     expect(wordsOf(renderCampaignHtml(campaign))).toMatch(
-      / Invalid Not linearizable.* was stopped with 143 runs still to make\./,
+      / Invalid Not linearizable.* was stopped with 143 runs remaining\./,
     );
     expect(campaignJunit(campaign)).toMatch(/<testsuites [^>]* failures="1" errors="0"/);
   });

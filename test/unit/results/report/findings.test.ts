@@ -91,7 +91,7 @@ describe('the first sentences of a report', () => {
     const checks = [check('linearizability', 'valid'), check('evidence', 'unknown')];
     expect(leadOf({ verdict: 'unknown', checks })[1]).toBe('evidence is unknown.');
     const error = { code: 'not-ready', message: 'n2 ended.\nThe last lines:' };
-    expect(leadOf({ verdict: 'unknown', checks, error })[1]).toBe('The harness stopped: n2 ended.');
+    expect(leadOf({ verdict: 'unknown', checks, error })[1]).toBe('Assay stopped: n2 ended.');
   });
 });
 

@@ -67,7 +67,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf({ ...VALID, runs: [{ ...run, ...tested }], varied }).slice(0, 3)).toEqual([
       'valid: no violation in 3 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
       '1 of them was unknown (1 with too little evidence). The verdict rests on the other 2.',
-      'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. The specification judged 10,000 steps of the nodes.',
+      'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. Assay checked 10,000 steps of the nodes against the specification.',
     ]);
   });
 
@@ -93,7 +93,7 @@ describe('the end of a campaign on the terminal', () => {
       { ...idle, anomalies: [], facts: { consumed: 100 } },
     ];
     const runs = [summaryOfRun({ ...stored, checks }, 'one', false)];
-    expect(screenOf({ ...VALID, runs })[1]).toContain('The specification judged 70 steps');
+    expect(screenOf({ ...VALID, runs })[1]).toContain('Assay checked 70 steps');
   });
 
   it('has the rest with --verbose', () => {

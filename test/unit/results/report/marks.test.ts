@@ -42,7 +42,7 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
   it('on the terminal of a run, whose headline names them', () => {
     const text = renderVerdict(run, { color: false });
     expect(text).toContain('✓ held  It held.\n– idle  Nothing to see.\n! wary  Two masters.');
-    expect(text).toMatch(/^VALID .*\n +Warning of wary: Two masters\.\n +Not judged, or only in part: idle\./);
+    expect(text).toMatch(/^VALID .*\n +Warning from wary: Two masters\.\n +Not checked, or only in part: idle\./);
   });
 
   it('in the list of `check` and `spec trace`', () => {

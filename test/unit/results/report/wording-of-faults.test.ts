@@ -73,7 +73,7 @@ it('an anomaly names the power failure just before it, and what that lost', () =
     { checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies: [anomaly] },
   ]);
   expect(check?.anomalies[0]?.circumstances?.faults).toMatch(
-    /^Fault in force: pause n2 .*\. Ended before: power n1 \(1.000 s to 2.000 s\). .* n1 lost the creation of wal/,
+    /^Active fault: pause n2 .*\. Ended before: power n1 \(1.000 s to 2.000 s\). .* n1 lost the creation of wal/,
   );
 });
 
@@ -87,7 +87,7 @@ it('a fault that ended between the operations of an anomaly is not in force, and
   const anomalies = [{ ...anomaly, nodes: [], operations, fromUs: 0, toUs: 13e6 }];
   const [check] = circumstances.addTo([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }]);
   expect(check?.anomalies[0]?.circumstances?.faults).toBe(
-    'Fault in force: pause n2 (from 11.000 s). Ended before: power n1 (1.000 s to 2.000 s). In the power failure at 1.000 s, ' +
+    'Active fault: pause n2 (from 11.000 s). Ended before: power n1 (1.000 s to 2.000 s). In the power failure at 1.000 s, ' +
       'the disk of n1 lost the unsynced bytes 0 to 7 of wal (ext4, XFS and btrfs could lose them); the disk of n2 lost the unsynced bytes 0 to 7 of wal.',
   );
 });
@@ -143,7 +143,7 @@ it('an anomaly names the place of a hold, also one that ended long before it', (
   const [check] = circumstances.addTo([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }]);
   const told = 'pause one thread of n1 as n1 takes lock 2 in `main.save` (0.000 s to 1.000 s)';
   expect(check?.anomalies.map((each) => each.circumstances?.faults)).toEqual([
-    `Fault in force: power n1 (from 2.000 s). The last hold was ${told}.`,
-    `Fault in force: ${told}.`,
+    `Active fault: power n1 (from 2.000 s). The last thread pause was ${told}.`,
+    `Active fault: ${told}.`,
   ]);
 });

@@ -386,7 +386,7 @@ describe('the ties', () => {
   });
 
   it.each([
-    [{ db: { image, scale: 2, volumes: ['d:/data'] } }, 'that nodes share d: each has a disk of its own'],
+    [{ db: { image, scale: 2, volumes: ['d:/data'] } }, 'sharing of d between nodes: each has a disk of its own'],
     [{ db: { image, pid: 'host' } }, 'pid'],
     [
       { db: { image }, n4: { image } },
@@ -395,7 +395,7 @@ describe('the ties', () => {
     [{ db: { image }, job: { command: 'x' } }, 'the service job: it has no image that Assay can get'],
     [
       { db: { image, networks: { n: { ipv6_address: 'fd00::2' } } }, app: { image, command: '--to [fd00::2]:80' } },
-      'the address fd00::2, which is of IPv6: use a host name instead (db)',
+      'the address fd00::2, which is an IPv6 address: use a host name instead (db)',
     ],
   ])('of %j lack %s', (services, line) => {
     expect(tiesOf(services).lacks).toEqual([line]);
@@ -436,7 +436,7 @@ describe('a file', () => {
     ['services:\n  a:\n    post_start: [{}]', 'line 3: services.a.post_start.0.command'],
     ['services:\n  a:\n    command: a "b', 'line 3: services.a.command: has an unclosed quote'],
     ['services:\n  a:\n    image: ${TAG:?choose one}', 'line 3 needs the variable TAG: choose one'],
-    ['services:\n  a:\n    image: ${A/b}', 'line 3: ${A/b} is no variable'],
+    ['services:\n  a:\n    image: ${A/b}', 'line 3: ${A/b} is not a valid variable'],
     ['services: { a: { extends: a } }', 'the service a extends itself'],
     ['include: [compose.yml]', 'includes itself'],
     ['services: { a: *none }', 'none'],

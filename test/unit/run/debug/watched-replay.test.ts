@@ -110,7 +110,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     [at('function:take_snapshot'), /^no node enters `take_snapshot`, and the run ends at/],
     [at('log:noted 1', { nth: 1000 }), /^--nth 1000 is too high: a node logs a line with "noted 1" \d+ times/],
     [at('log:lost', { node: 'n1' }), /^n1 never logs a line with "lost"/],
-    [at('1h'), /^the run ends at [\d.]+ s, before the moment/],
+    [at('1h'), /^the run ends at [\d.]+ s, before the requested moment/],
   ])('says why it never comes to %j', async (moment, message) => {
     await expect(stopAt(moment, keeper('never'))).rejects.toThrow(message);
   });
@@ -227,7 +227,7 @@ describe('a replay of other nodes', () => {
     } as System);
     const broken = { ...environment, catalogue: { ...catalogue, systems } };
     await expect(replayTo({ kind: 'end', why: '', nodes: [] }, raft, [], broken)).rejects.toMatchObject({
-      message: expect.stringMatching(/^the replay ended at [\d.]+ s, before the moment: it is broken/),
+      message: expect.stringMatching(/^the replay ended at [\d.]+ s, before the requested moment: it is broken/),
       wayOut: expect.stringMatching(/^To stop there: --at [\d.]+s\./),
     });
     const known = momentIn(await playedOutcome(raft, broken), { kind: 'failure' });

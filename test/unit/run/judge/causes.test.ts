@@ -66,7 +66,7 @@ describe("the first lines of a run's verdict", () => {
     expect(leadOf({ verdict: 'invalid', checks: circumstances.addTo([checker.conclude(0) as CheckResult]) })).toEqual([
       '1 acknowledged element of n1 was lost.',
       'The answer came from n2; n1 answered the other operation.',
-      'No fault was in force. Ended before: cut n1 → n2 (1.000 s to 10.000 s).',
+      'No fault was active. Ended before: cut n1 → n2 (1.000 s to 10.000 s).',
     ]);
   });
 
@@ -87,7 +87,7 @@ describe("the first lines of a run's verdict", () => {
     };
     expect(leadOf({ verdict: 'invalid', checks: circumstances.addTo([invalid('', [anomaly])]) }).slice(1)).toEqual([
       'The answer came from n1; n2 answered the other operation.',
-      'No fault was in force. Ended before: kill n3 (0.000 s to 0.500 s).',
+      'No fault was active. Ended before: kill n3 (0.000 s to 0.500 s).',
     ]);
   });
 });
@@ -113,7 +113,7 @@ describe('the last step of a story', () => {
       6,
       'commit index 6 as leader in term 4 (at 2.000 s); n2 had reported commit index 9 as leader in term 3 (at 1.000 s).',
     ],
-    [9, 'commit index 9 as leader in term 4 (at 2.000 s); no node had reported more.'],
+    [9, 'commit index 9 as leader in term 4 (at 2.000 s); no node had reported a higher commit index.'],
   ])('tells that the node with the wrong answer stood at commit index %d', (commitIndex, told) => {
     const circumstances = new Circumstances();
     const before = [status(1, 'n2', 'leader', 3, 9), status(2, 'n3', 'leader', 4, commitIndex)];
@@ -199,10 +199,10 @@ describe('a node that serves nobody', () => {
 
   it('has the line quoted that it repeats most, and its most frequent error', () => {
     expect(lead('n2 did not come back.', 'ok')).toEqual([
-      'n2 served nobody. The most frequent line in its log is “got request 8” (9 times); the most frequent error is “cannot reach peer in try 3” (4 times).',
+      'n2 served no client. The most frequent line in its log is “got request 8” (9 times); the most frequent error is “cannot reach peer in try 3” (4 times).',
     ]);
     expect(lead('The cluster stands still.', 'fail')[0]).toMatch(
-      /^n1 served nobody after 0\.001 s\. .*“all is well” \(50 times\)/,
+      /^n1 served no client after 0\.001 s\. .*“all is well” \(50 times\)/,
     );
   });
 

@@ -32,12 +32,12 @@ describe('the verdict paragraph', () => {
     expect(told('invalid', [doubt, check('crashes', 'invalid')])).toEqual([
       'crashes is invalid.',
       ran,
-      'The harness stopped: n2 ended.',
+      'Assay stopped: n2 ended.',
       'evidence is unknown.',
     ]);
     expect(told('unknown', [doubt])).toEqual([
       'The run did not finish.',
-      'The harness stopped: n2 ended.',
+      'Assay stopped: n2 ended.',
       ran,
       'evidence is unknown.',
       '\nThe last lines:\n  ready',

@@ -21,7 +21,7 @@ function scheduled(revision?: number): RunOptions {
 }
 
 it.each([
-  [2, stored('membership:after=calm'), 'which node a sequence removes'],
+  [2, stored('membership:after=calm'), 'which node a scripted scenario removes'],
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
   [9, stored('kill', OF_LINUX), 'an idle Go program'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],

@@ -29,14 +29,14 @@ it('judges a stored run with all checkers that it had, apart from that of its ev
   expect(names(checked.checks)).toEqual(names(record.checks).filter((name) => name !== 'evidence'));
   expect(names(checked.checks)).toContain('steady-service');
   expect(checked.verdict).toBe('valid');
-  expect(checked.notes).toContain('not judged again: evidence (valid in the run)');
+  expect(checked.notes).toContain('not checked again: evidence (valid in the run)');
 
   const checks = record.checks.map((check) =>
     check.checker === 'evidence' ? { ...check, caveat: 'not-judged' } : check,
   );
   writeFileSync(join(folder, record.id, 'run.json'), JSON.stringify({ ...record, checks }));
   const { notes } = await checkFile(join(folder, record.id), { catalogue, budgetMs: 10_000 });
-  expect(notes).toContain('not judged again: evidence (not judged in the run)');
+  expect(notes).toContain('not checked again: evidence (not checked in the run)');
 });
 
 it('uses the options that apply to a stored run, and names the others', async () => {

@@ -305,7 +305,7 @@ describe('what is not used', () => {
     ['Not used: --independent, because', [['write', '1 :key 1']], { dialect: { independent: true } }],
     ['Not used: the option "timeout", because', register, { timeout: 5 }],
     ['Not used: the option "dialect.independent", because', register, { dialect: { independent: 'no' } }],
-    ['did not judge 1 operation (scan)', [...lists, ['scan', 'nil']], { model: 'list-append' }],
+    ['did not check 1 operation (scan)', [...lists, ['scan', 'nil']], { model: 'list-append' }],
     ['ignored the fields "node", "version"', [['write', '1 :node "n1"', '1 :version 2']], {}],
   ])('is named: %s', async (note, steps, options) => {
     const { verdict, notes } = await check(steps, options);

@@ -104,7 +104,7 @@ describe('a plugin of the working folder', () => {
   it.each([[['none']], [[]]])('changes no run with the plugins %j, and is listed as not tested', async (plugins) => {
     const { steps, leftOut, command } = await plan({ plugins, variedRuns: 10 }, await withCopies());
     expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
-    expect(leftOut[0]).toBe('my-register, my-kill of the working folder (not named in --plugins)');
+    expect(leftOut[0]).toBe('my-register, my-kill in the working folder (not named in --plugins)');
     expect(command).toContain('--plugins none');
   });
 

@@ -40,7 +40,9 @@ describe('the profile quick', () => {
     expect(both.faults[1]).toEqual(alone.faults[0]);
     expect(both.leftOut).toEqual(
       expect.arrayContaining(
-        ['highest rate', 'classic sequences'].map((run) => `${run} on real (--backend real alone has that run)`),
+        ['highest rate', 'standard fault scenarios'].map(
+          (run) => `${run} on real (to include this run, pass only --backend real)`,
+        ),
       ),
     );
   });

@@ -50,7 +50,10 @@ it('an exploration of a system that has changed is not resumed', async () => {
 it('an exploration keeps the schedule of its first inconclusive run, and needs 95 % valid runs', async () => {
   const pool = imaginaryPool(2, (_, { title }) => (title === 'pause' ? 'probe-failed' : 'valid'));
   const { verdict, tally, evidence } = await explored({ faults: 1 }, { pool });
-  expect([verdict, evidence?.summary]).toEqual(['unknown', expect.stringContaining('1 with a failed probe')]);
+  expect([verdict, evidence?.summary]).toEqual([
+    'unknown',
+    expect.stringContaining('1 with a fault or heal that could not be confirmed'),
+  ]);
   const file =
     tally
       ?.find(({ reason }) => reason)
@@ -63,5 +66,5 @@ it('an exploration of a system that tolerates traitors says that it has none, an
   const { catalogue } = await smallEnvironment({ pool: naming() });
   const raft = { ...find('system', 'raft', catalogue.systems), byzantine: { traitors: 1 } };
   const { leftOut } = await explored({}, { runs: 1, catalogue: { ...catalogue, systems: new Map([['raft', raft]]) } });
-  expect(leftOut).toEqual(['traitors (`assay hunt` has them)', 'traitors and crashes on more than 1 node in a run']);
+  expect(leftOut).toEqual(['traitors (`assay hunt` tests them)', 'traitors and crashes on more than 1 node in a run']);
 });

@@ -61,7 +61,7 @@ it('a hunt plays the classics first, in the same order for every seed, and says 
       /^Tested: 1,200 operations and 96 confirmed faults \(12 cut, 12 delay, .*, 12 remove-member\)\.$/,
     ),
     expect.stringMatching(
-      /^Classic faults not played: held threads \(not possible here\)\. The others were played by run 11, after \d/,
+      /^Standard fault scenarios that did not run: thread pauses \(not possible here\)\. All other scenarios ran by run 11, after \d/,
     ),
   ]);
 });
@@ -70,7 +70,7 @@ it('a hunt names the classics that it did not reach, was told to leave out, or l
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
   const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
   expect(lines[1]).toBe(
-    'Classic faults not played: a cut-off leader, failed writes (not reached, or without effect); a kill of all nodes, held threads (not possible here).',
+    'Standard fault scenarios that did not run: a cut-off leader, failed writes (not reached, or without effect); a kill of all nodes, thread pauses (not possible here).',
   );
 });
 
@@ -85,12 +85,12 @@ it('merged shards have played the classics of each', async () => {
   );
   // No shard has had them all, so no time is known.
   const whole = (await hunted({}, { runs: 12 })).lines;
-  expect(describeHunted(record)).toEqual(whole.map((line) => line.replace(/ The others were played .*/, '')));
+  expect(describeHunted(record)).toEqual(whole.map((line) => line.replace(/ All other scenarios ran .*/, '')));
 });
 
 it('a server gets each classic once and briefly in two runs, and the hunt says when it had them all', async () => {
   const { requests, lines, record } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 });
-  expect(lines[1]).toMatch(/^All classic faults were played by run 2, after \d/);
+  expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 2, after \d/);
   expect(record.hunt?.classics?.completed?.wallMs).toBeLessThanOrEqual(record.wallMs);
   const opening = requests.slice(0, 2).map(({ options }) => options);
   // The leader is cut off twice, to measure the election, and once more under reads alone.
@@ -103,7 +103,7 @@ it('the classics that a run has left out come first in the next', async () => {
   const endsEarly = ({ number, options }: RunRequest) =>
     number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, endsEarly);
-  expect(lines[1]).toMatch(/^All classic faults were played by run 3, /);
+  expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 3, /);
 });
 
 it('a server gets an audit after every episode', async () => {
@@ -159,14 +159,14 @@ it('the episodes that a run has left out count as not played', async () => {
     options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) },
   });
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 1 }, twoEpisodes);
-  expect(lines[1]).toMatch(/^Classic faults not played: a power failure of all nodes, /);
+  expect(lines[1]).toMatch(/^Standard fault scenarios that did not run: a power failure of all nodes, /);
 });
 
 it('a classic that injected no fault counts as not played, although its audits crashed the nodes', async () => {
   const withoutHolds = ({ number }: RunRequest) =>
     number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);
-  expect(lines[1]).toBe('Classic faults not played: held threads (not reached, or without effect).');
+  expect(lines[1]).toBe('Standard fault scenarios that did not run: thread pauses (not reached, or without effect).');
 });
 
 it('no audit has a fault under which the system may fail, because that would excuse every run', async () => {

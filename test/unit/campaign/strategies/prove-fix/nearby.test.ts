@@ -45,7 +45,7 @@ describe('a proof by other timings', () => {
   it('gives each failure its own result, and counts no try of the old build as a violation', async () => {
     const fixesA: Behaviour = ({ tries }) => ({ outcome: tries?.rule === 'A' ? 'passed' : 'failed' });
     const both = await proveFix(planOf('B', 'A'), await environmentOf(fixesA));
-    expect(resultOf(both)).toMatch(/^invalid: B is still there.*\nA is gone, .* it occurred in 4 of 8 tries/);
+    expect(resultOf(both)).toMatch(/^invalid: B is still there.*\nA is gone, .* it occurred in 4 of 8 attempts/);
     expect(resultOf(await proveFix(planOf('A'), await environmentOf(fixesA)))).toMatch(/^valid: A is gone/);
   });
 
@@ -75,17 +75,17 @@ describe('a proof by other timings', () => {
       ...(title.includes('with timing 2 ') && { other: failure('crash') }),
     });
     const proof = await proveFix(planOf('A'), await environmentOf(crashesOnce));
-    expect(resultOf(proof)).toMatch(/^invalid: A is gone.* There is another violation: crash in 1 try/);
+    expect(resultOf(proof)).toMatch(/^invalid: A is gone.* There is another violation: crash in 1 attempt/);
   });
 
   it('says what it assumes without the old build, or takes the rate from a proof that measured it', async () => {
     const rebuilt = await environmentOf(always('failed'), always('passed'));
     const assumed = await proveFix(planProof(seen('A'), { seed: 1, rate: 0.5 }), rebuilt);
-    expect(resultOf(assumed)).toMatch(/^valid: .* 7 tries .* assumed to have occurred in 50 %/);
+    expect(resultOf(assumed)).toMatch(/^valid: .* 7 attempts .* assumes that the failure used to occur in 50 %/);
 
     const unfixed = await environmentOf(always('failed'));
     const measured = await proveFix(planProof(seen('A'), { seed: 1, runs: 10 }), unfixed);
-    expect(resultOf(measured)).toContain('it occurred in 5 of 10 tries');
+    expect(resultOf(measured)).toContain('it occurred in 5 of 10 attempts');
     const known = await findFailure(unfixed.store, measured.folder);
     expect(resultOf(await proveFix(planProof(known, { seed: 2 }), rebuilt))).toMatch(/^valid: .*occurred in 5 of 10/);
   });
@@ -96,10 +96,10 @@ describe('a proof by other timings', () => {
     });
     const unfixed = await environmentOf(onlyOwn, onlyOwn);
     const measured = await proveFix(planProof(seen('A'), { seed: 1, runs: 30, rate: 0.5 }), unfixed);
-    expect(resultOf(measured)).toMatch(/^invalid: A is still there: it occurred in 1 of 31 tries/);
+    expect(resultOf(measured)).toMatch(/^invalid: A is still there: it occurred in 1 of 31 attempts/);
     const known = await findFailure(unfixed.store, measured.folder);
     const shifted = await environmentOf(always('passed'), always('passed'));
-    expect(resultOf(await proveFix(planProof(known, { seed: 2 }), shifted))).toMatch(/^unknown: .*in 0 of 30 tries/);
+    expect(resultOf(await proveFix(planProof(known, { seed: 2 }), shifted))).toMatch(/^unknown: .*in 0 of 30 attempts/);
   });
 
   it('comes to the same result if its budget runs out and it is resumed, or if it is made in shards', async () => {
