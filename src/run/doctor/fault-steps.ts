@@ -104,7 +104,7 @@ function lost(read: Call): Finding {
   return warning(`${describeCall(read)} after the restart, although a write had been acknowledged`, wayOut);
 }
 
-/** Looks for the writes that the client said were surely not executed. */
+/** Looks for the writes that the client said were definitely not executed. */
 export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
   if (!patient.hasRegisters) return skipped('the client offers no `read` and `write`');
   const refused = patient.refusedWrites.splice(0);
@@ -169,7 +169,7 @@ async function updateEach(patient: Patient, clients: ReadonlyMap<NodeId, Client>
   return new Map(await Promise.all(calls));
 }
 
-/** "an update is ok at n1; surely not executed at n2, n3" */
+/** "an update is ok at n1; definitely not executed at n2, n3" */
 function describeEach(calls: ReadonlyMap<NodeId, Call>): string {
   const groups = Object.entries(OUTCOMES).flatMap(([type, words]) => {
     const nodes = [...calls].filter(([, { answer }]) => answer.type === type).map(([node]) => node);

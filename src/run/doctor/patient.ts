@@ -33,7 +33,7 @@ export interface Call {
 export class Patient {
   /** Whether the workload reads and writes registers. Only then does the doctor know the right answers. */
   readonly hasRegisters: boolean;
-  /** The writes that the client said were surely not executed, each with the situation. */
+  /** The writes that the client said were definitely not executed, each with the situation. */
   readonly refusedWrites: (Call & { readonly when: string })[] = [];
   readonly advice: Advice;
   /** The node that counts as faulty since its restart, because the system is not `durable`. */

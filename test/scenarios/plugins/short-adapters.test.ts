@@ -247,7 +247,7 @@ describe('the doctor', () => {
     expect(readFileSync(join(steps.at(-1)?.logs ?? '', 'n1.log'), 'utf8')).toContain('listening');
   });
 
-  it('fails if no read succeeds of a write that was "surely not executed"', async () => {
+  it('fails if no read succeeds of a write that was "definitely not executed"', async () => {
     const refused = new Set<unknown>();
     const client = (context: ClientContext<unknown>) => ({
       async invoke(operation: Operation) {
@@ -311,7 +311,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('warns of a write that was "surely not executed", and then appears', async () => {
+  it('warns of a write that was "definitely not executed", and then appears', async () => {
     const client = (context: ClientContext<unknown>) => {
       const honest = REGISTERS.client(context);
       return {

@@ -115,7 +115,7 @@ describe('a certification', () => {
       '1 of 13 runs leaves the verdict open: 1 that Assay could not finish. The first: the first drawn run. It had harness.',
     );
     expect(campaignJunit(campaign)).toMatch(
-      /<error type="unknown" message="1 run not finished[^>]*>replay: again-drawn-harness</,
+      /<error type="unknown" message="1 run that Assay could not finish[^>]*>replay: again-drawn-harness</,
     );
   });
 
