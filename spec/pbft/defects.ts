@@ -6,7 +6,7 @@ export const PBFT_FEATURES = {
   },
   stepwise: {
     statement:
-      'what follows from a message is a step of its own, as in a real replica: it prepares, commits, takes a checkpoint or fetches a state later',
+      'each consequence of a message is a separate step, as in a real replica, which prepares, commits, takes a checkpoint or fetches a state later',
   },
   macs: { statement: 'MACs replace signatures, so a VIEW-CHANGE only claims what prepared (thesis §3.2.4)' },
 } as const;

@@ -29,7 +29,7 @@ export function membership(base: RaftSpecification, setting: Setting): RaftSpeci
     name: 'RemoveServer',
     section: 'thesis §4.1, §4.2.2',
     statement:
-      'A leader appends a configuration with one server fewer, under the same conditions. It may remove itself: then it no longer counts itself, and steps down when the configuration is committed.',
+      'A leader appends a configuration with one server fewer, once it has committed the previous configuration and an entry of its own term. It may remove itself: then it no longer counts itself, and steps down when the configuration is committed.',
     ...changing(setting, ({ configuration, learners }) =>
       (configuration.length === 1 ? [] : configuration).map((server) => ({
         configuration: configuration.filter((member) => member !== server),

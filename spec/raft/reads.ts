@@ -65,7 +65,7 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
     name: 'ReadRequest',
     section: 'thesis §6.4',
     statement:
-      'A leader records for a read its commitIndex, or a later index if it has committed no entry of its term, and starts a round of messages.',
+      'A leader assigns its commitIndex to a read, or a later index if it has committed no entry of its term, and starts a round of messages.',
     choices({ commitIndex: readIndex, round = 0 }, _, shared) {
       const { readsBegun: id = 0 } = shared;
       return id < most ? [{ id, readIndex, round: round + 1, mustSee: acknowledged(shared) }] : [];

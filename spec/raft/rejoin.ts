@@ -61,7 +61,7 @@ export function rejoin(base: RaftSpecification): RaftSpecification {
   };
   const fromPresentDisk: RaftGuard<Envelope & Stamp> = {
     name: 'FromPresentDisk',
-    statement: 'The message answers one that the leader sent after it last added the sender.',
+    statement: 'The message answers a request that the leader sent after it last added the sender.',
     holds: ({ countsFrom = always }, { from, sentAt }) =>
       sentAt === undefined || sentAt >= (countsFrom[from] as number),
   };

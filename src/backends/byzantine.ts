@@ -23,7 +23,7 @@ export function byzantineAbility(system: System): Ability {
 /** @throws AssayError `unsupported` if a hosted node has no script for the behaviour */
 export function scriptedPlan({ behaviour, against }: TraitorPlan<Treason>): TraitorPlan {
   if (behaviour !== 'amnesia') return { behaviour, against };
-  throw new AssayError('unsupported', 'amnesia is for programs in the simulator', 'Use behaviour=twin.');
+  throw new AssayError('unsupported', 'amnesia works only for programs in the simulator', 'Use behaviour=twin.');
 }
 
 /** Compares the behaviour in a node's status with the wanted one. Undefined means honest. */

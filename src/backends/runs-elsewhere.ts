@@ -9,7 +9,7 @@ export function runsElsewhere(system: System): { readonly what: string; readonly
   const server = runsInContainer ? 'a server in a container' : 'a server for the simulator';
   const other = program ? 'a program that leaves its networking to Assay' : server;
   return {
-    what: `${system.name} is ${hosted ? 'a protocol that Assay hosts' : other}`,
+    what: `${system.name} is ${hosted ? 'a TypeScript state machine' : other}`,
     wayOut: `Try --backend ${defaultBackendOf(system)}.`,
   };
 }

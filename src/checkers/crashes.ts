@@ -52,8 +52,8 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   'lost-connection': 'of a thread that had lost a connection',
   shutdown: 'while the run stopped the nodes',
   traitor: 'of a traitor',
-  'companion-exit': "of a companion's command",
-  restarted: 'during a start, with a policy to restart',
+  'companion-exit': "of an auxiliary machine's command",
+  restarted: 'during startup, under a restart policy',
 };
 
 interface Seen {
@@ -132,7 +132,7 @@ class CrashChecker implements Checker {
       summary: [
         judged.summary,
         ...stops('broken-assertion', `came from a broken assertion: see ${ASSERTIONS}.`),
-        ...(excused > 0 ? [`Excused: ${excuses.join(', ')}.`] : []),
+        ...(excused > 0 ? [`Not counted as violations: ${excuses.join(', ')}.`] : []),
       ].join(' '),
       anomalies: listed(own).map((crash) => this.anomalyOf(crash)),
       ...markedOnce(marked),
@@ -157,7 +157,8 @@ class CrashChecker implements Checker {
       return { verdict: 'unknown', summary: `Inconclusive: ${doubted.title}, and no fault of the run caused this.` };
     const summary = `No ${firstWith('broken-assertion') ? 'other ' : ''}${firstWith('traitor') ? 'honest ' : ''}node crashed by itself.`;
     const exit = firstWith('companion-exit');
-    if (exit) return { verdict: 'valid', caveat: 'warning', summary: `${summary} The companion ${exit.title}.` };
+    if (exit)
+      return { verdict: 'valid', caveat: 'warning', summary: `${summary} The auxiliary machine ${exit.title}.` };
     if (this.wasUp) return { verdict: 'valid', summary };
     return { verdict: 'valid', caveat: 'not-judged', summary: `${summary} However, no node ever answered.` };
   }
@@ -180,11 +181,13 @@ class CrashChecker implements Checker {
       story: [
         `Faults within ${NEAR_US / 1e6} s of the crash: ${faults.map(describeFault).join(', ') || 'none'}.`,
         ...(crash.refused
-          ? [`Just before, the simulator had refused ${node}: ${crash.refused.join(', ')}. Rule that out as the cause.`]
+          ? [
+              `Just before, the simulator had refused these requests of ${node}: ${crash.refused.join(', ')}. Rule that out as the cause.`,
+            ]
           : []),
         ...(hasBadDisk && signalOf(crash) !== 'SIGSEGV'
           ? [
-              "A stop on a bad disk is excused only if the node has met the fault, and says so. A runtime's own error never is.",
+              'A stop during a disk fault counts as a violation unless the fault affected the node and the node reported the disk error. An error of the language runtime always counts.',
             ]
           : []),
         log.length > 0 ? `Log of ${node}:\n${log.join('\n')}` : `${node} logged nothing.`,

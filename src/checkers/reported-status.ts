@@ -36,7 +36,7 @@ const APPLIED_TERM =
   "If the adapter's `term` is the term of the last applied entry, this is not a violation: set `reportedTerm: 'applied'`.";
 
 const NO_INDEX =
-  "The logs were not judged, because a node's `lastIndex` fell below its commit index without a restart.";
+  "The logs were not checked, because a node's `lastIndex` fell below its commit index without a restart.";
 
 /** Time during which a node reported that it led in one term, without a pause or restart in between. */
 interface Leadership {
@@ -290,7 +290,7 @@ class StatusChecker implements StatusJudge {
     const [first] = anomalies;
     if (first) {
       const more = anomalies.length > 1 ? ` (and ${count(anomalies.length - 1, 'more violation')})` : '';
-      const summary = [`${first.title}${more}, by the nodes' status.`, ...warnings].join(' ');
+      const summary = [`${first.title}${more}, according to the nodes' status.`, ...warnings].join(' ');
       return { ...base, verdict: 'invalid', summary };
     }
     const doubts = marked.filter(({ reason }) => reason === 'unacknowledged' || reason === 'unrepeated-digest');
@@ -315,7 +315,7 @@ class StatusChecker implements StatusJudge {
     if (this.logs.oddFall)
       return { ...base, verdict: 'valid', caveat: 'not-judged', summary: [summary, ...notes].join(' ') };
     if (caveat && this.digests.hasCompared) {
-      const rest = summary.replace('Not judged: the nodes', 'They');
+      const rest = summary.replace('Not checked: the nodes', 'They');
       return {
         ...base,
         verdict: 'valid',
@@ -361,14 +361,14 @@ class StatusChecker implements StatusJudge {
     if (this.blanks.size > 0) {
       const fields = enumerated([...this.blanks].sort().map((field) => `\`${field}\``));
       warnings.push(
-        `The adapter reports 0 as ${fields} while a node has no ${leader}. These reports were not judged. Leave out what is not known.`,
+        `The adapter reports 0 as ${fields} while a node has no ${leader}. These reports were not checked. Leave out what is not known.`,
       );
     }
     return warnings;
   }
 
   private traitorNotes(): string[] {
-    return [...this.faults.timeline.copied].map((node) => `${node} was judged only until it became a traitor.`);
+    return [...this.faults.timeline.copied].map((node) => `${node} was checked only until it became a traitor.`);
   }
 
   /** The summary of a valid result. It names only the rules that the reports actually tested. */
@@ -382,7 +382,7 @@ class StatusChecker implements StatusJudge {
       ...(seen.term ? [] : [this.checksTerms ? pluralOf(term) : `current ${pluralOf(term)}`]),
       ...(seen.progress ? [] : [`rising ${index}`]),
     ].join(' and no ');
-    if (steady.length === 0) return { caveat: 'not-judged', summary: `Not judged: the nodes report no ${lacking}.` };
+    if (steady.length === 0) return { caveat: 'not-judged', summary: `Not checked: the nodes report no ${lacking}.` };
     const except = seen.fallAtRestart ? ' except as a restart allows' : '';
     const led = seen.term && this.firstLeaders.size > 0 && !seen.sharedTerm;
     const leaders = led ? `, and no ${term} had two ${pluralOf(leader)}` : '';
@@ -535,7 +535,7 @@ class StatusChecker implements StatusJudge {
       } else if (!this.mayForget && (value > 0 || !lacksLeader(reports, status))) {
         const name = this.words.term;
         const story = [
-          `${node} had reported ${name} ${term.value}, and returned in ${name} ${lower.value}`,
+          `${node} had reported ${name} ${term.value}, and restarted in ${name} ${lower.value}`,
           `That is a violation only if it had voted or answered in that ${name}.`,
         ];
         const reported = { fromUs: term.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };

@@ -44,7 +44,7 @@ class UniqueIds implements Checker {
           : generated === 0
             ? 'No id was generated, so there is nothing to check.'
             : generated === 1
-              ? 'Not judged: only one id was generated.'
+              ? 'Not checked: only one id was generated.'
               : `${distinct}, and no two are equal.`,
       anomalies,
       facts: { generated, repeated },

@@ -25,7 +25,9 @@ export default defineSystem({
         .enum(['log', 'read-index', 'lease'])
         .default('read-index')
         .meta({ drawn: ['log', 'read-index', 'read-index', 'read-index'] })
-        .describe('through the log, by ReadIndex as in etcd, or by a lease, which pauses and clocks can break'),
+        .describe(
+          'how reads are served: through the log, by ReadIndex as in etcd, or by a lease, which pauses and clocks can break',
+        ),
       retryReads: flag(true)
         .meta({ drawn: [true, true, false] })
         .describe('repeat a ReadIndex that has no answer after two ticks'),
@@ -61,8 +63,10 @@ export default defineSystem({
       electionTimeoutMs: durationMs(500).describe('shortest election timeout; ElectionTick is this time in heartbeats'),
       heartbeatMs: durationMs(100).describe('time between ticks, each with a heartbeat'),
       snapshotEntries: wholeNumber(50, { min: 1 }).describe('applied entries between snapshots'),
-      trailingEntries: wholeNumber(20, { min: 0 }).describe('entries that a snapshot covers and the log keeps'),
-      maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe('MaxSizePerMsg; an entry has about 70'),
+      trailingEntries: wholeNumber(20, { min: 0 }).describe(
+        'number of entries that stay in the log after a snapshot covers them',
+      ),
+      maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe('MaxSizePerMsg; an entry has about 70 bytes'),
       maxMessagesInFlight: wholeNumber(16, { min: 1 }).describe('MaxInflightMsgs'),
       maxBytesInFlight: limit([0, 100, 1000]).describe(
         'MaxInflightBytes (from 3.6), at least one message; 0 is no limit',

@@ -64,7 +64,7 @@ const optionsSchema = z
     batchInterval: z
       .enum(['5ms', '100ms', '2s', '30s'])
       .default('100ms')
-      .describe('time after which it is committed; a restart replays the rest from the log'),
+      .describe('time after which the database file is committed; a restart replays the rest from the log'),
     ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'binary of etcd' }),
   })
   .refine(...ONE_SERVER)

@@ -24,7 +24,7 @@ export default defineSystem({
     reads: z
       .enum(['log', 'verify-leader'])
       .default('log')
-      .describe('through the log, or after VerifyLeader as in Consul'),
+      .describe('how reads are served: through the log, or after VerifyLeader as in Consul'),
     electionTimeoutMs: durationMs(1000).describe(
       'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of it',
     ),
@@ -38,11 +38,15 @@ export default defineSystem({
     pipeline: flag(true)
       .meta({ drawn: [true, true, true, false] })
       .describe("the transport offers pipelines, as the library's own does"),
-    fastHeartbeats: flag(true).describe("heartbeats bypass the library's main loop, as with its own transport"),
+    fastHeartbeats: flag(true).describe(
+      "heartbeats bypass the library's main loop, as with the library's own transport",
+    ),
     transport: z
       .enum(['messages', 'tcp'])
       .default('messages')
-      .describe("messages that Assay checks against Raft's specification, or the library's NetworkTransport"),
+      .describe(
+        "how nodes communicate: by messages that Assay checks against Raft's specification, or through the library's NetworkTransport",
+      ),
     maxMessagesInFlight: wholeNumber(2, { min: 2 })
       .meta({ drawn: [2, 3, 130] })
       .describe('MaxRPCsInFlight of NetworkTransport (from 1.5)'),
@@ -54,12 +58,14 @@ export default defineSystem({
       .enum(['plain', 'cached', 'monotonic', 'commit-tracking'])
       .default('plain')
       .meta({ drawn: ['plain', 'cached', 'cached', 'cached', 'monotonic', 'commit-tracking'] })
-      .describe('with a LogCache, as a MonotonicLogStore (from 1.5), or for RestoreCommittedLogs (after 1.7)'),
+      .describe(
+        'kind of log store: plain, with a LogCache, as a MonotonicLogStore (from 1.5), or for RestoreCommittedLogs (after 1.7)',
+      ),
     writeErrors: z
       .enum(['return', 'exit'])
       .default('return')
       .meta({ drawn: ['return', 'return', 'return', 'exit'] })
-      .describe('whether the store gives a failed write to the library, or ends the process'),
+      .describe('whether the store returns a write error to the library, or ends the process'),
     machine: z
       .enum(['plain', 'batching', 'configuration-store'])
       .default('plain')
@@ -73,7 +79,7 @@ export default defineSystem({
     chores: z
       .enum(['none', 'calls', 'restarts'])
       .default('none')
-      .describe('now and then call Snapshot and ReloadConfig, or on followers also Shutdown and NewRaft'),
+      .describe('occasionally call Snapshot and ReloadConfig, or on followers also Shutdown and NewRaft'),
     native: NATIVE_OPTION,
     source: sourceOption('hashicorp/raft'),
   }),

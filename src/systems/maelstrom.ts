@@ -56,6 +56,6 @@ function programOf({ bin, args = '', lockStep, native }: Options): Program {
   throw new AssayError(
     'bad-option',
     'maelstrom needs the program of a node',
-    'Name it: --bin ./node.py. `assay new node NAME --language python` writes a first one.',
+    'Name it: --bin ./node.py. `assay new node NAME --language python` creates an example node.',
   );
 }

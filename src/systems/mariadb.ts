@@ -57,10 +57,12 @@ const optionsSchema = z
     isolation: z
       .enum(['repeatable-read', 'snapshot-isolation', 'serializable'])
       .default('snapshot-isolation')
-      .describe('what transactions ask for; snapshot-isolation is repeatable-read with innodb_snapshot_isolation'),
+      .describe(
+        'isolation level of transactions; snapshot-isolation is repeatable-read with innodb_snapshot_isolation',
+      ),
     ...ownServerOptions({
-      image: 'mariadbd and Galera, as in the official one',
-      bin: "binary of mariadbd, of the version of Debian's",
+      image: 'mariadbd and Galera, as in the official image',
+      bin: "binary of mariadbd, of the same version as Debian's package",
     }),
   })
   .refine(...ONE_SERVER);

@@ -21,7 +21,7 @@ const options = z
     reads: z
       .enum(['log', 'read-index', 'lease'])
       .default('read-index')
-      .describe('through the log, by ReadIndex, or by lease'),
+      .describe('how reads are served: through the log, by ReadIndex, or by lease'),
     ...timeoutOptions(defaults.raft),
     snapshotEntries: wholeNumber(defaults.raft.snapshotEntries, { min: 1 }).describe(
       'applied entries of a group between snapshots',

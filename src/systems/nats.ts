@@ -37,7 +37,7 @@ const optionsSchema = z
       .describe('when a write reaches the disk; always needs NATS 2.10, and lets campaigns cut the power'),
     paddingBytes: wholeNumber(0, { min: 0, max: 1_000_000 })
       .meta({ drawn: [0, 250_000] })
-      .describe('added to each value; NATS takes a snapshot after 8 MiB, or after two minutes'),
+      .describe('padding added to each value; NATS takes a snapshot after 8 MiB, or after two minutes'),
     ...ownServerOptions({ image: 'nats-server', bin: 'binary of nats-server' }),
   })
   .refine(...ONE_SERVER);

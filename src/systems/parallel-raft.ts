@@ -14,15 +14,15 @@ const options = z
   .object({
     mutant: mutantOption(PARALLEL_RAFT_MUTANTS),
     lookBehind: numberOption(defaults.lookBehind, { min: 1 }).describe(
-      'preceding entries that an entry may overtake if it has no conflict with them',
+      'how many earlier entries an entry may overtake, if it does not conflict with them',
     ),
     ...timeoutOptions(defaults),
     resendMs: durationMs(defaults.resendMs).describe(
-      'an entry is sent again if a message that was sent this much later has arrived before it',
+      'resend a missing entry once a message that was sent this much later has arrived',
     ),
     snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe('executed entries between snapshots'),
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(
-      'entries that a snapshot covers and the log keeps',
+      'number of entries that stay in the log after a snapshot covers them',
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
   })

@@ -39,7 +39,7 @@ const options = z
     reads: z
       .enum(PBFT_READ_MODES)
       .default('ordered')
-      .describe('in the order of all requests, or at once by a quorum that agrees (§5.1.3)'),
+      .describe('how reads are served: ordered like other requests, or at once by a quorum that agrees (§5.1.3)'),
     faultyClients: flag(false).describe(
       'whether clients first send each request with MACs that are wrong for f replicas; no effect with signatures',
     ),

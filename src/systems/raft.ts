@@ -17,7 +17,7 @@ const options = z
     reads: z
       .enum(READ_MODES)
       .default(defaults.reads)
-      .describe('through the log, by ReadIndex, by lease, or from any node (not linearizable)'),
+      .describe('how reads are served: through the log, by ReadIndex, by lease, or from any node (not linearizable)'),
     mutant: mutantOption(RAFT_MUTANTS),
     preVote: flag(defaults.preVote).describe('ask for votes before raising the term (thesis §9.6)'),
     checkQuorum: flag(defaults.checkQuorum).describe(
@@ -29,7 +29,7 @@ const options = z
     ),
     snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe('applied entries between snapshots'),
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(
-      'entries that a snapshot covers and the log keeps',
+      'number of entries that stay in the log after a snapshot covers them',
     ),
     snapshotChunkCharacters: wholeNumber(defaults.snapshotChunkCharacters, { min: 128 }).describe(
       'size of the chunks in which a snapshot is sent',
@@ -53,7 +53,9 @@ const options = z
       'clients send some answered commands again, and report the answer to that copy',
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
-    roaming: flag(false).describe('clients begin each operation at a random node, and so also meet a second leader'),
+    roaming: flag(false).describe(
+      'clients begin each operation at a random node, so they also reach a second leader if there is one',
+    ),
   })
   .refine(({ reads, checkQuorum }) => reads !== 'lease' || checkQuorum, {
     path: ['checkQuorum'],

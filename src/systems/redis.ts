@@ -18,7 +18,7 @@ const optionsSchema = z
       .enum(['sentinel', 'watchdog', 'none'])
       .default('sentinel')
       .describe(
-        'what makes a replica the master: a majority of Sentinels; a watchdog on each node, which promotes its own node when it reaches no master, and clients then prefer their own node; or nothing',
+        'what promotes a replica to master; sentinel: a majority of Sentinels; watchdog: each node promotes itself when it reaches no master, and clients prefer their own node; none: nothing',
       ),
     sentinel: flag(true).describe('false is the same as --failover none'),
     replicas: z.coerce

@@ -64,7 +64,7 @@ const reads = z.enum(['linearizable', 'local']).default('linearizable');
 const optionsSchema = z
   .object({
     reads: reads.describe('local reads ask one server only and may be stale'),
-    snapCount: wholeNumber(100_000, { min: 4 }).describe('most transactions between snapshots'),
+    snapCount: wholeNumber(100_000, { min: 4 }).describe('maximum number of transactions between snapshots'),
     ...ownServerOptions({
       image: 'zkServer.sh on its PATH',
       bin: 'folder of a release of ZooKeeper, which has lib/*.jar',

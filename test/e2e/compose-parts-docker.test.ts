@@ -91,7 +91,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     const { said } = await run(['--services', 'buckets,db1', '--nemesis', 'partition:interval=1s,rounds=1'], {
       workload,
     });
-    expect(said).toContain('The faults struck only companions');
+    expect(said).toContain('The faults affected only auxiliary machines');
   });
 
   inTurn(it)('has a crash if a service that has listened ends like a job', async () => {

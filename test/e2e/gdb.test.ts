@@ -14,7 +14,8 @@ import { inTurn } from '../support/turns.js';
 const SAME = 'The replay had the same hash as the run';
 const EARLY = ['--at', 'function:apply', '--node', 'n2', '--gdb', 'n2'];
 
-const timesIn = (output: string) => [...output.matchAll(/n2 stands at ([\d.]+) s/g)].map(([, time]) => Number(time));
+const timesIn = (output: string) =>
+  [...output.matchAll(/n2 is stopped at ([\d.]+) s/g)].map(([, time]) => Number(time));
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay', () => {
   const thinks = (breakpoint: string, index: string) => [

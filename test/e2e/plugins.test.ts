@@ -58,7 +58,9 @@ inTurn(it)('a protocol that waits for real timers is not invalid, and is pointed
   } }`;
   const folder = folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: 'mine', node: ${node}`, true) });
   const { exitCode, stdout } = await assay(folder, ['run', 'mine', ...SHORT]);
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/^UNKNOWN .*protocol of n1, n2, n3 called setTimeout.*as a guest/);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(
+    /^UNKNOWN .*protocol of n1, n2, n3 called setTimeout.*as a program in the simulator/,
+  );
   expect(exitCode).toBe(2);
 });
 

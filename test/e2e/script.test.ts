@@ -87,12 +87,12 @@ describe('a node that spins', () => {
       ...FLAGS.split(' '),
     ]);
     expect(exitCode).toBe(2);
-    expect(stdout).toMatch(/n0 spins without waiting.*serve \(.*node\.cjs:4/s);
+    expect(stdout).toMatch(/n0 runs in a busy loop without waiting.*serve \(.*node\.cjs:4/s);
     expect(stdout + stderr).toContain('--backend process');
   });
 
   it('does not hide a violation', async () => {
     const { exitCode, stdout } = await quickAssay(nodeWith('served % 5'), ['run', 'maelstrom', ...FLAGS.split(' ')]);
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('n0 spins')]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('n0 runs in a busy loop')]);
   });
 });

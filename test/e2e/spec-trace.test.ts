@@ -59,7 +59,7 @@ describe('assay spec trace', () => {
     );
     expect(other.exitCode).toBe(0);
     const contradicted = await quickAssay(folder, ['spec', 'trace', 'latest', '--spec', 'pbft']);
-    expect(contradicted.stderr).toContain('is a step of raft, so the specification of pbft cannot judge the trace');
+    expect(contradicted.stderr).toContain('is a step of raft, so the specification of pbft cannot check the trace');
     expect(contradicted.exitCode).toBe(254);
 
     const lines = readRecorded(join(folder, 'results/latest/trace.ndjson')).split('\n').slice(0, 2000);

@@ -56,7 +56,7 @@ describe.skipIf(isUnsupervised || lacksTool('gdb'))('at the crash of a Linux pro
   inTurn(it)('debug prints the stack of the crashed thread by default', async () => {
     const { stdout } = await (await crashed()).assay('debug', 'latest');
     expect(stdout).toMatch(/\n\nn1: thread \d+ "keeper" is killed by SIGSEGV\n +fail +keeper\n +keep +keeper\n\n/);
-    expect(stdout).toMatch(/keeper has no lines\. Build it with -g/);
+    expect(stdout).toMatch(/keeper has no line information\. Build it with -g/);
   });
 
   inTurn(it)('debug --core prints a command that opens the core, or says why it cannot write one', async () => {

@@ -48,7 +48,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
   const server = serverOf(system);
   if (server.checksummedFiles === undefined) {
     abilities['bit-flip'] = unable(
-      `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files the server must detect it`,
+      `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files the server must detect a flipped bit`,
     );
   }
   if (server.dataFolder === undefined) {
@@ -60,7 +60,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
   const volume = sharedDataVolume(system);
   if (volume !== undefined) {
     const reason = unable(
-      `it needs a file system of the server's own, but other containers may share its data through the volume ${volume}. Try --backend sim`,
+      `this fault needs a separate file system for the server, but other containers may share the server's data through the volume ${volume}. Try --backend sim`,
     );
     for (const kind of kindsWith('needs-own-disk')) if (abilities[kind].able) abilities[kind] = reason;
     if (system.returnsEmpty && abilities['remove-member'].able) abilities['remove-member'] = reason;
@@ -75,7 +75,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     // Refuse slow disks too. Their probe measures a separate process, so it would confirm the fault even though the
     // server is unaffected.
     abilities['disk-slow'] = unable(
-      `the library that delays syncs is loaded the same way as the one that changes clocks, and ${system.name} is immune to that one (${immune['clock-jump']})`,
+      `the library that delays syncs is loaded the same way as the one that changes clocks, and ${system.name} is immune to the clock library (${immune['clock-jump']})`,
     );
   }
   for (const [kind, reason] of Object.entries(immune)) abilities[kind as FaultKind] = unable(reason);

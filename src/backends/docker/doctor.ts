@@ -115,8 +115,9 @@ async function tryDisk(engine: Engine): Promise<Requirement> {
   const reason = await whyNoOwnDisk(engine);
   if (reason === undefined) return { name: 'disks of servers', ok: true, detail: 'tried, works' };
   const wayOut =
-    'Bad disks, and power failures of servers such as etcd, need it. Other faults do not: the host of the engine must have loop devices ' +
-    'and ext4, and containers must be allowed to mount (not under a rootless engine).';
+    'Only disk faults and power failures of servers such as etcd need this. The host of the engine ' +
+    'must have loop devices and ext4, and containers must be allowed to mount (not under a rootless ' +
+    'engine).';
   return { name: 'disks of servers', ok: false, detail: reason, wayOut };
 }
 

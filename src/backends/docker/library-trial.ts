@@ -27,7 +27,7 @@ export async function whyNoLibraries(
   const { server } = await imagesOf(engine, system, () => undefined, [options]);
   const key = JSON.stringify([engine.name, system.name, await imageId(engine, server.tag)]);
   const reason = await getOrAdd(answers, key, () => tryLibraries(engine, system, options));
-  return reason && `the library for it does not reach the server of the image ${name}: ${reason}`;
+  return reason && `the library that injects this fault has no effect on the server of the image ${name}: ${reason}`;
 }
 
 async function tryLibraries(engine: Engine, system: System, systemOptions: unknown): Promise<string | undefined> {

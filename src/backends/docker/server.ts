@@ -29,11 +29,11 @@ export function serverOf({ node }: Pick<System, 'node'>, id?: NodeId): Server {
     case 'container':
       return id === undefined ? node : forNode(node, id);
     case 'guest':
-      throw new AssayError('unsupported', "Docker runs no node of the kind 'guest'", 'Try --backend sim.');
+      throw new AssayError('unsupported', "Docker cannot run a node of the kind 'guest'", 'Try --backend sim.');
     case 'program':
       throw new AssayError(
         'unsupported',
-        'Docker runs no node that leaves its networking to Assay',
+        'Docker cannot run a node that leaves its networking to Assay',
         'Try --backend process.',
       );
   }

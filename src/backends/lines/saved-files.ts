@@ -40,7 +40,7 @@ export class SavedFiles {
     return [...this.skipped].map(([file, lines]) => ({
       kind: 'long-file',
       isDoubt: false,
-      text: `The file ${file} lacks its last ${count(lines, 'line')}, because a run saves at most ${formatSize(this.mostSize)} of them`,
+      text: `The file ${file} lacks its last ${count(lines, 'line')}, because a run saves at most ${formatSize(this.mostSize)} of such files`,
     }));
   }
 }

@@ -15,8 +15,8 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     'bit-flip': unable('Assay does not know which files of the program have checksums'),
     'clock-jump': whyNoClockJumps === undefined ? ABLE : unable(whyNoClockJumps),
     'clock-rate': unable("a process's timers run on the kernel's clock, whose rate is the same for all"),
-    'transfer-leadership': unable('such nodes have no request to transfer leadership'),
-    'remove-member': unable('such nodes have no request to change the membership'),
+    'transfer-leadership': unable('nodes that talk over stdin and stdout have no request to transfer leadership'),
+    'remove-member': unable('nodes that talk over stdin and stdout have no request to change the membership'),
     upgrade: unable('all nodes run one program for the whole run'),
     byzantine: unable(
       'only the simulator can run two copies of a node, or copy its disk at one instant. Try --backend sim',
@@ -27,7 +27,7 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     reorder: ABLE,
     'late-requests': ABLE,
     'disk-error': noDisk,
-    'slow-apply': unable('such nodes have no request to slow their state machine'),
+    'slow-apply': unable('nodes that talk over stdin and stdout have no request to slow their state machine'),
     reset: unable('the nodes talk through Assay, without connections'),
   };
 }

@@ -93,8 +93,8 @@ export class Carrier {
     const [most] = [...this.sentSizes].sort(([, left], [, right]) => right - left);
     if (!this.wasFull || !most) return [];
     const text =
-      `${most[0]} sent ${formatSize(most[1])} to other nodes. More than ${formatSize(this.mostUnderWay)} ` +
-      'of messages were under way at once, so the harness made all nodes wait';
+      `${most[0]} sent ${formatSize(most[1])} to other nodes. More than ${formatSize(this.mostUnderWay)} of messages were under way at once, so Assay made all ` +
+      'nodes wait';
     return [{ kind: 'under-way', isDoubt: true, text }];
   }
 

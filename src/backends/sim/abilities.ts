@@ -23,7 +23,7 @@ export function abilitiesFor(
   const { hosted, program, guest, image } = nodeTraitsOf(system);
   const server = program ?? guest ?? image;
   const unnoticed = unable(
-    `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files a node must detect it`,
+    `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files a node must detect a flipped bit`,
   );
   const copies: Ability =
     program && !program.knowsTraitors

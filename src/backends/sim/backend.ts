@@ -88,7 +88,7 @@ class SimCluster implements Cluster {
     const { image, guest, runsInContainer } = nodeTraitsOf(this.options.system);
     if (image || (guest && !runsInContainer)) {
       const wayOut =
-        "Name the port in `ports` of the adapter's node: its clients then run in a process of their own. Beside `lineClient` or `tcpConnection`, also call `context.address` at the start of `client`.";
+        "Name the port in `ports` of the adapter's node: the clients then run in a separate process. If the adapter uses `lineClient` or `tcpConnection`, also call `context.address` at the start of `client`.";
       throw new AssayError('unsupported', 'the simulator did not expect this adapter to open connections', wayOut);
     }
     throw new AssayError(

@@ -208,7 +208,7 @@ export class World implements Scheduler {
       if (stalledMs > STALLED_MS) {
         throw new AssayError(
           'harness',
-          `the simulation is stuck at ${this.nowUs} µs: the harness is waiting for something that no pending event can cause`,
+          `the simulation is stuck at ${this.nowUs} µs: Assay is waiting for something that no pending event can cause`,
           'Code that runs in the simulator may wait only for the cluster’s clock and requests.',
         );
       }

@@ -11,7 +11,9 @@ export function neighbourOf(address: string, last: number): string {
 export function whyNotAddress(address: string, first: string): string | undefined {
   if (/^(0|127|22[4-9]|2[3-5]\d)\.|\.(0|255)$/.test(address)) return 'is reserved in a network of 256 addresses';
   const rangeOf = (each: string): string => each.split('.', 2).join('.');
-  return rangeOf(address) === rangeOf(first) ? undefined : `lies outside ${rangeOf(first)}.0.0/16, the one network`;
+  return rangeOf(address) === rangeOf(first)
+    ? undefined
+    : `is outside ${rangeOf(first)}.0.0/16, the network that all machines share`;
 }
 
 /**

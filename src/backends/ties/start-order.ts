@@ -39,21 +39,29 @@ export function requireOrder(machines: readonly TiedMachine[]): void {
     if (cleared.has(id)) return;
     if (waiting.includes(id)) {
       const cycle = [...waiting.slice(waiting.indexOf(id) + 1), id].join(', which depends on ');
-      throw new AssayError('plugin', `${id} can never start: it depends on ${cycle}`, 'Take one out of `dependsOn`.');
+      throw new AssayError(
+        'plugin',
+        `${id} can never start: it depends on ${cycle}`,
+        'Remove one of these dependencies from `dependsOn`.',
+      );
     }
     for (const [name, state] of Object.entries(dependsOn)) {
       const other = byId.get(name);
       if (!other) {
-        const what = `${id} depends on "${name}", which is neither a node nor a companion`;
+        const what = `${id} depends on "${name}", which is neither a node nor an auxiliary machine`;
         throw new AssayError('plugin', what, didYouMean(name, byId.keys()));
       }
       if (state === 'completed' && other.isNode) {
-        const wayOut = `Wait until it is 'started' or 'healthy', or make ${name} a companion.`;
+        const wayOut = `Wait until it is 'started' or 'healthy', or make ${name} an auxiliary machine (\`companions\`).`;
         throw new AssayError('plugin', `${id} waits for the end of ${name}, which is a server`, wayOut);
       }
       if (state === 'healthy' && !other.healthCheck) {
-        const wayOut = `Give ${name} one, or wait until it is 'started'.`;
-        throw new AssayError('plugin', `${id} waits until ${name} is healthy, which has no \`healthCheck\``, wayOut);
+        const wayOut = `Give ${name} a \`healthCheck\`, or wait until it is 'started'.`;
+        throw new AssayError(
+          'plugin',
+          `${id} waits until ${name} is healthy, but ${name} has no \`healthCheck\``,
+          wayOut,
+        );
       }
       visit(other, [...waiting, id]);
     }

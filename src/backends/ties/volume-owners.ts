@@ -32,7 +32,8 @@ export function ownedVolumes(machines: readonly TiedMachine[]): OwnedVolume[] {
     const paths = new Set<string>();
     for (const { name, path: given, isReadOnly = false } of machine.volumes ?? []) {
       const path = posix.resolve('/', given);
-      if (paths.has(path)) throw new AssayError('plugin', `${machine.id} has two volumes at ${path}`, 'Take one out.');
+      if (paths.has(path))
+        throw new AssayError('plugin', `${machine.id} has two volumes at ${path}`, 'Remove one of the two volumes.');
       paths.add(path);
       mountsByName.set(name, [...(mountsByName.get(name) ?? []), { machine, path, isReadOnly }]);
     }
@@ -46,7 +47,7 @@ export function ownedVolumes(machines: readonly TiedMachine[]): OwnedVolume[] {
     const holdsNoData = ownerless.includes(name);
     if (holdsNoData && hasData(owner)) {
       const what = `the volume ${name} has \`holdsNoData\`, but holds the \`dataFolder\` of ${owner.machine.id}`;
-      throw new AssayError('plugin', what, 'Take one of the two out.');
+      throw new AssayError('plugin', what, 'Remove `holdsNoData`, or move the `dataFolder` out of the volume.');
     }
     return { name, mounts, owner, holdsNoData };
   });
@@ -68,8 +69,8 @@ function ownerOf(name: string, mounts: readonly Mount[], isJob: (id: MachineId) 
   if (idsOf(keepers).length > 1) {
     throw new AssayError(
       'unsupported',
-      `the volume ${name} holds the data of ${idsOf(keepers).join(', ')}, but only one node's power failures can strike it`,
-      'Give each node a volume of its own. A companion can mount them all.',
+      `the volume ${name} holds the data of ${idsOf(keepers).join(', ')}, but only one node's power failures can affect a volume`,
+      'Give each node a volume of its own. An auxiliary machine can mount them all.',
     );
   }
   const companions = mounts.filter(({ machine }) => !machine.isNode);

@@ -59,8 +59,8 @@ export class AssertionChecker implements Checker {
     const verdict = first ? `${first.title}${more}.` : `No assertion was broken, and ${facts.held} held.`;
     const excuses = [
       excused.size > 0 &&
-        `Excused, as reports of an injected error of the disk: ${[...excused].join(', ')}. An SDK reports no later failure of these in the same process.`,
-      ofTraitors.size > 0 && `Excused, because a traitor broke them: ${[...ofTraitors].join(', ')}.`,
+        `Not counted as violations, because they report an injected disk error: ${[...excused].join(', ')}. An SDK reports no later failure of these assertions in the same process.`,
+      ofTraitors.size > 0 && `Not counted as violations, because a traitor broke them: ${[...ofTraitors].join(', ')}.`,
     ].filter((sentence) => sentence !== false);
     return {
       checker: this.name,

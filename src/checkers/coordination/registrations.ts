@@ -73,7 +73,7 @@ class RegistrationsChecker extends StepChecker {
     return this.result('Wrong registry', this.counts, {
       verdict: isTested ? 'valid' : 'unknown',
       summary: isTested
-        ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared after that`}.`
+        ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared later`}.`
         : 'No instance was registered and discovered, so there is nothing to check.',
     });
   }

@@ -220,7 +220,7 @@ class WatchedEventsChecker extends StepChecker {
       const last = events.at(-1)?.revision ?? 0;
       const proof =
         last >= revision ? `it received revision ${last}` : `was told that it had everything before revision ${next}`;
-      const title = `never received that ${showItem(item, value)} in revision ${revision}${others}, but ${proof}`;
+      const title = `never received the event that ${showItem(item, value)} in revision ${revision}${others}, but ${proof}`;
       const compaction = this.compactions.get(revision);
       const because = compaction
         ? [
@@ -265,7 +265,7 @@ function disorderOf(events: readonly Event[], from: number): Violation | undefin
 }
 
 function wrongEvent(revision: number, item: string, value: Event['value']): Violation {
-  const title = `received that ${showItem(item, value)} in revision ${revision}, which changed something else`;
+  const title = `received an event that ${showItem(item, value)} in revision ${revision}, but that revision changed something else`;
   return { kind: 'wrong-event', title };
 }
 

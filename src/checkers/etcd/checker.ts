@@ -109,7 +109,7 @@ class ReportChecker implements LinearizabilityChecker {
       ...this.skipped(),
       ...(leases.loose > 0
         ? [
-            `Whether a put's lease existed was not judged for ${count(leases.loose, 'lease')} whose grants and revokes have no clear order.`,
+            `For ${count(leases.loose, 'lease')} whose grants and revokes have no clear order, Assay did not check whether the lease of a put existed.`,
           ]
         : []),
     ];
@@ -117,7 +117,7 @@ class ReportChecker implements LinearizabilityChecker {
     const remarks = [
       ...(missing ? [missing.text] : []),
       ...skipped,
-      ...(unused.length > 0 ? [`Not used from the answers: ${enumerated(unused)}.`] : []),
+      ...(unused.length > 0 ? [`Ignored fields of the answers: ${enumerated(unused)}.`] : []),
     ];
     const said = (summary: string) => [summary, ...remarks].join(' ');
     if (decision.verdict === 'illegal') {
@@ -134,7 +134,7 @@ class ReportChecker implements LinearizabilityChecker {
       return { ...base, verdict: 'unknown', summary: said(`${limitReached(decision.reason, scope)} ${open}`) };
     }
     if (operations.length === 0) {
-      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: 'Not judged: there are only watches.' };
+      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: 'Not checked: there are only watches.' };
     }
     if (acknowledged === 0) {
       return { ...base, verdict: 'unknown', summary: 'No operation was acknowledged, so there is nothing to check.' };
@@ -164,7 +164,7 @@ class ReportChecker implements LinearizabilityChecker {
             `Results of ranges with ${[...unsupported].sort().join(', ')} were not checked, because this is not supported.`,
           ]
         : []),
-      ...(bare > 0 ? [`${count(bare, 'answer')} had no result that could be judged.`] : []),
+      ...(bare > 0 ? [`${count(bare, 'answer')} had no result that could be checked.`] : []),
     ];
   }
 
@@ -199,5 +199,5 @@ function lacksRevision({ input, output }: EtcdOperation): boolean {
 }
 
 function warningOf(suspicious: readonly Contradiction[]): string {
-  return `Nothing explains ${count(suspicious.length, 'refused read')}, which etcd's own tests do not judge: ${suspicious[0]?.title}.`;
+  return `Nothing explains ${count(suspicious.length, 'refused read')}, which etcd's own tests do not check: ${suspicious[0]?.title}.`;
 }

@@ -51,18 +51,18 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
     const summary = `${scope} are in order, but were not compared with the writes, which are not linearizable.`;
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary };
   }
-  if (events === 0) return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${scope}.` };
+  if (events === 0) return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${scope}.` };
   const summary = [
     partial
       ? `${scope}: in order, once, and in agreement with each other. Not all writes are known, so a change that no watch received would go unnoticed.`
       : `${scope}: each received every change once and in order.`,
     ...(withoutRequest > 0
       ? [
-          `${count(withoutRequest, 'watch', 'watches')} had no request that could be read, so skipped events were not looked for there.`,
+          `${count(withoutRequest, 'watch', 'watches')} had no request that could be read, so Assay could not check those for skipped events.`,
         ]
       : []),
     ...(withoutPrevious > 0 ? [`${count(withoutPrevious, 'event')} lacked the previous value, as etcd allows.`] : []),
-    `Not judged: times of delivery${errors > 0 ? `, and the errors in ${count(errors, 'response')}` : ''}.`,
+    `Not checked: delivery times${errors > 0 ? `, and the errors in ${count(errors, 'response')}` : ''}.`,
     ...(unused.length > 0 ? [`Not used: ${enumerated(unused)}.`] : []),
   ].join(' ');
   return { ...base, verdict: 'valid', summary, ...((partial || withoutRequest > 0) && { caveat: 'not-judged' }) };

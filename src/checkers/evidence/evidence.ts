@@ -145,7 +145,7 @@ class EvidenceChecker implements Checker {
     if (phase === 'heal') return;
     if (nemesis === SECOND_START && 'nodes' in event.fault) {
       this.startWarnings.push(
-        `${event.fault.nodes.join(', ')} did not come back under other faults, and was started again without them.`,
+        `${event.fault.nodes.join(', ')} did not come back while other faults were active, and was restarted after they had ended.`,
       );
     }
     if (probe.confirmed) this.sparesNodes = this.sparesNodes !== false && this.isOfCompanions(event.fault);
@@ -173,7 +173,7 @@ class EvidenceChecker implements Checker {
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
-      ...(this.sparesNodes ? ['The faults struck only companions or their links, and no node.'] : []),
+      ...(this.sparesNodes ? ['The faults affected only auxiliary machines or their links, and no node.'] : []),
       ...this.startWarnings,
     ];
     return {
@@ -214,7 +214,7 @@ class EvidenceChecker implements Checker {
     if (!first) return [];
     const faults = count(this.unconfirmed.length, 'fault');
     return [
-      `Not confirmed by a probe, and not counted: ${faults}, first the ${first.fault.kind} at ${showTime(first.timeUs)}.`,
+      `Not counted, because Assay could not confirm the effect: ${faults}, first the ${first.fault.kind} at ${showTime(first.timeUs)}.`,
     ];
   }
 
@@ -237,7 +237,10 @@ class EvidenceChecker implements Checker {
     const [idle] = treasons.hits === 0 && this.idleTraitors() === undefined ? treasons.idle().values() : [];
     return [
       ...(idle ? [`No evidence about traitors: ${idle}.`] : []),
-      ...[...treasons.lost].map((node) => `A probe failed on the traitor ${node}, which proves nothing.`),
+      ...[...treasons.lost].map(
+        (node) =>
+          `Assay could not confirm a fault or a heal on the traitor ${node}, which does not affect the verdict.`,
+      ),
     ];
   }
 
@@ -258,7 +261,7 @@ class EvidenceChecker implements Checker {
     if (!load && ok < minOk) {
       // Ten clients of a chain with one block a second can never reach a share of the usual rate.
       const wereBusy = ok >= LEAST_DURING_FAULTS && (this.options.dropped?.() ?? 0) > wanted / 2;
-      const why = `: the clients were too busy for ${grouped(ratePerSecond)} a second, so if the system is that slow, give --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
+      const why = `: the clients were too busy for ${grouped(ratePerSecond)} operations a second. If the system is that slow, pass --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
       doubts.push(
         `only ${count(ok, 'operation')} succeeded in the whole run, at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
       );
@@ -268,21 +271,21 @@ class EvidenceChecker implements Checker {
     if (idle.length > 0) doubts.push(`${[...new Set(idle)].join(', ')} never injected a fault`);
     for (const [name, injected] of this.injectedBy) {
       const steps = nemeses.filter((nemesis) => nemesis.isStep && nemesis.name === name).length;
-      if (injected < steps) doubts.push(`${name} played only ${injected} of its ${steps} steps`);
+      if (injected < steps) doubts.push(`${name} ran only ${injected} of its ${steps} steps`);
     }
     const ineffective = (this.mayMiss() ? due : nemeses)
       .filter(({ name }) => this.confirmedBy.get(name) === 0 && !this.treasons.idle().has(name))
       .map(({ name }) => name);
-    if (ineffective.length > 0) doubts.push(`no fault of ${ineffective.join(', ')} was confirmed by its probe`);
+    if (ineffective.length > 0) doubts.push(`no fault of ${ineffective.join(', ')} was confirmed to take effect`);
     const idleTraitors = this.idleTraitors();
     if (idleTraitors !== undefined) doubts.push(`there is no evidence about traitors: ${idleTraitors}`);
     const [first] = this.mayMiss() ? [] : this.unconfirmed;
     if (first) {
       const others =
-        this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more probe')} failed)` : '';
+        this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more confirmation')} failed)` : '';
       const what = first.phase === 'inject' ? 'took effect' : 'was healed';
       doubts.push(
-        `the probe did not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${first.probe.detail}${others}`,
+        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${first.probe.detail}${others}`,
       );
     }
     if (
@@ -292,7 +295,7 @@ class EvidenceChecker implements Checker {
       okDuringFaults + okAfterOutages < LEAST_DURING_FAULTS
     ) {
       doubts.push(
-        `only ${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was in force${okAfterOutages > 0 ? ' or after an outage' : ''}, at least ${LEAST_DURING_FAULTS} are needed`,
+        `only ${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was active${okAfterOutages > 0 ? ' or after an outage' : ''}, at least ${LEAST_DURING_FAULTS} are needed`,
       );
     }
     // Doubt the run if an expected leader change is missing. Skip this if no fault was injected: that is already
@@ -301,7 +304,7 @@ class EvidenceChecker implements Checker {
     if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
       doubts.push(
         leaders.known
-          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (judging by the nodes' status)`
+          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (according to the nodes' status)`
           : `no node ever reported a ${words.leader}`,
       );
     }
@@ -317,7 +320,7 @@ class EvidenceChecker implements Checker {
     const dropped = this.options.dropped?.() ?? 0;
     const isSwamped = dropped >= MANY_DROPPED.least && dropped > MANY_DROPPED.times * ok;
     return [
-      ...(this.underFaults.servedNobody ? ['Nothing succeeded from the start of a fault until its heal began.'] : []),
+      ...(this.underFaults.servedNobody ? ['No operation succeeded while a fault was active.'] : []),
       ...(isSwamped
         ? [`${count(dropped, 'operation was', 'operations were')} dropped because every client was busy.`]
         : []),

@@ -49,10 +49,10 @@ export class Treasons {
 
 function whyIdle({ idle }: Rounds): string {
   const reasons = [
-    ...(idle.has('twin') ? ['the twins were not seen to say different things to different nodes'] : []),
-    ...(idle.has('amnesia') ? ['amnesia forgot nothing, because the disk had not changed'] : []),
+    ...(idle.has('twin') ? ['the twins were not seen to send different messages to different nodes'] : []),
+    ...(idle.has('amnesia') ? ['amnesia erased nothing, because the disk had not changed'] : []),
   ];
   return reasons.length > 0
     ? enumerated(reasons)
-    : 'no traitor was ever healed, and only then does a probe tell what it did';
+    : 'no traitor was ever healed, and Assay confirms what a traitor did only when it is healed';
 }

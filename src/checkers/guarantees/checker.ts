@@ -89,7 +89,7 @@ class GuaranteeChecker implements Checker {
     const names = idle.slice(0, MAX_NAMED).map(({ key }) => key);
     const skipped =
       idle.length > 0
-        ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to judge: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
+        ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to check: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
         : '';
     const { marked = [] } = markedIn(found);
     const excused = verdict === 'valid' ? marked.reduce((sum, { times = 1 }) => sum + times, 0) : 0;

@@ -69,7 +69,7 @@ export interface KeyResult {
 
 /** The result for an object with too few operations to break the guarantee. */
 export function tooFew(reason: string): KeyResult {
-  return { verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${reason}.`, anomalies: [] };
+  return { verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${reason}.`, anomalies: [] };
 }
 
 /**

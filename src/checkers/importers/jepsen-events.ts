@@ -108,7 +108,7 @@ export class JepsenEvents {
   notes(): string[] {
     const notes = [...this.remarks];
     if (this.dialect?.independent && this.seen.unkeyed)
-      notes.push('the values are pairs [key value]: each key is judged separately');
+      notes.push('the values are pairs [key value]: each key is checked separately');
     if (this.bystanders > 0)
       notes.push(
         `skipped ${count(this.bystanders, 'record')} of the nemesis and of other processes that are not clients`,
@@ -325,7 +325,7 @@ export class JepsenEvents {
         this.file,
         record.place,
         'this value is not a pair [key value], as the others are',
-        'If the values are not pairs, give --independent no.',
+        'If the values are not pairs, pass --independent no.',
       );
     }
     return { key: this.keyText(value[0]), value: value[1] };

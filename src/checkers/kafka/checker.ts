@@ -92,7 +92,7 @@ function doubtAbout(observations: Observations, polled: number, unpolled: number
   }
   if (polled === 0) return sends.succeeded === 0 ? 'No send succeeded.' : 'No poll returned a message.';
   if (neverSucceeded(assigns))
-    return `None of ${assigns.tried} assigns succeeded: they ask for list_committed_offsets.`;
+    return `None of ${assigns.tried} assigns succeeded: an assign needs an answer to list_committed_offsets.`;
   if (neverSucceeded(commits)) return `None of ${commits.tried} commit_offsets succeeded.`;
   return undefined;
 }
@@ -105,10 +105,10 @@ function warningsAbout(observations: Observations, unpolled: number): string[] {
   return [
     unpolled > 0 &&
       `No poll returned ${count(unpolled, 'acknowledged message')} at the ends of the logs; there were no final polls, so this may be a delay rather than a loss.`,
-    unrecordedPolls > 0 && `Not judged: ${count(unrecordedPolls, 'poll')} without a recorded answer.`,
+    unrecordedPolls > 0 && `Not checked: ${count(unrecordedPolls, 'poll')} without a recorded answer.`,
     openFinalPolls.size > 0 && `${count(openFinalPolls.size, 'final poll')} did not succeed.`,
     neverSucceeded(shownCommits) && 'list_committed_offsets never showed an offset that had been committed.',
     unjudged > 0 &&
-      `Not judged: ${count(unjudged, 'committed offset')} after a poll that may have committed without reporting which offsets.`,
+      `Not checked: ${count(unjudged, 'committed offset')} after a poll that may have committed without reporting which offsets.`,
   ].filter((warning) => typeof warning === 'string');
 }

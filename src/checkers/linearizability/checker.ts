@@ -413,7 +413,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       // If the order has the operation itself, the state is not the one that it met.
       const isBefore = held !== '' && !prefix.order.includes(failedAt);
       const expected = isBefore ? this.object.expected?.(prefix.state as State, failedAt.input) : undefined;
-      const there = expected === undefined ? '' : ` There the model gives ${expected}.`;
+      const there = expected === undefined ? '' : ` In that state, the model returns ${expected}.`;
       lines.push(
         `Before ${until}, the history of ${object} was linearizable: ${count(prefix.operations, 'operation')} had returned${held}.${there}`,
       );
@@ -444,7 +444,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     if (this.lacksEvidence()) return 'No operation was acknowledged, so there is nothing to check.';
     const limit = partitions.some((partition) => partition.undecided?.reason.endsWith('memory')) ? 'memory' : 'time';
     const wayOut = this.isUsersModel
-      ? ' Give each key fewer operations: each unknown outcome multiplies the orders.'
+      ? ' Give each key fewer operations: each unknown outcome multiplies the number of orders to search.'
       : '';
     if (undecided > 0) return limitReached(limit, `${undecided} of ${keys} keys (${scope})`) + wayOut;
     if (this.acknowledged === 0) return `${scope}: linearizable, but no operation was acknowledged.`;

@@ -32,6 +32,6 @@ export class UnjudgedRefusals {
       .slice(0, MOST.named)
       .map(([error, { times }]) => `"${error}" (${count(times, 'time')})`);
     if (named.length === 0) return undefined;
-    return `Nothing judged the refusals ${enumerated(named)}. If the object's state decides them, add them to the model's \`refusals\`.`;
+    return `Assay did not check the refusals ${enumerated(named)}. If they depend on the object's state, add them to the model's \`refusals\`.`;
   }
 }

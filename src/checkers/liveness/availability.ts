@@ -190,12 +190,12 @@ export class Availability implements ProgressRule {
     const { hasUnhealedLinks, slowMachines } = this.health;
     if (anomalies.length > 0 && (hasUnhealedLinks || slowMachines.size > 0)) {
       const what = hasUnhealedLinks ? 'its network' : 'a slow state machine';
-      const summary = `The cluster did not recover, but no probe confirmed that ${what} was healed.`;
+      const summary = `The cluster did not recover, but Assay could not confirm that ${what} was healed.`;
       return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, ...allMarked({ anomalies }, 'unhealed') };
     }
     const unhealed = anomalies.length > 0 ? this.unhealed() : undefined;
     if (unhealed !== undefined) {
-      const summary = `The cluster did not recover, but it had no quorum: the harness never healed ${unhealed}.`;
+      const summary = `The cluster did not recover, but it had no quorum: Assay never healed ${unhealed}.`;
       return { ...base, verdict: 'unknown', summary, ...allMarked({ anomalies }, 'unhealed') };
     }
     if (anomalies.length > 0 && this.excuse !== undefined) {

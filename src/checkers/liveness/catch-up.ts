@@ -173,7 +173,8 @@ export class CatchUp implements ProgressRule {
   private setGoal(fromUs: Micros): void {
     const lasting = this.health.inForce().find(({ fault }) => !hasTrait(fault.kind, 'may-stay'));
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
-    if (this.health.isBetrayed) this.excuse ??= 'a traitor stayed, and may have kept an honest node in the dark';
+    if (this.health.isBetrayed)
+      this.excuse ??= 'a traitor was still active, and may have withheld messages from an honest node';
     const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
     // Take the median: the index that half of the honest nodes have reached. Those are at least f+1 nodes, enough for a
     // replica of a Byzantine protocol to trust them.
@@ -242,10 +243,10 @@ interface Laggard {
 function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent): Anomaly {
   return {
     kind: 'not-added',
-    title: `${node} did not become a member again and made no progress for ${formatDuration(timeUs - sinceUs)}, although no other fault was in force`,
+    title: `${node} did not become a member again and made no progress for ${formatDuration(timeUs - sinceUs)}, although no other fault was active`,
     story: [
       `From ${showTime(sinceUs)} on, the leader was asked again and again to add ${node}, whose commit index stayed the same.`,
-      `${showTime(timeUs)}: the harness gave up: ${probe.detail}.`,
+      `${showTime(timeUs)}: Assay gave up: ${probe.detail}.`,
     ],
     operations: [],
     nodes: [node],

@@ -132,16 +132,16 @@ export class HealedMajority implements ProgressRule {
     const [first] = anomalies;
     if (first && !this.hasEnded) {
       const summary =
-        'The run was interrupted, so it is not known whether a fault had begun when the nodes stood still.';
+        'The run was interrupted, so it is not known whether a fault had begun when the nodes stopped making progress.';
       return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     if (converged.majorities + converged.clusters === 0)
-      return notJudged(checker, 'no heal left a quorum in peace', base.facts);
+      return notJudged(checker, 'no quorum stayed undisturbed for long enough after a heal', base.facts);
     const times = (number: number) => count(number, 'time');
     const summary = `Without further help, a healed majority converged ${times(converged.majorities)}, and the whole cluster ${times(converged.clusters)}.`;
     if (!this.options.isExcused()) return { ...base, verdict: 'valid', summary };
-    const rest = 'Not judged: the heals after a crash, or after a fault whose effect may last.';
+    const rest = 'Not checked: recovery after a crash, or after a fault whose effect may last.';
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${summary} ${rest}` };
   }
 

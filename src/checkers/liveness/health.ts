@@ -154,7 +154,7 @@ export class Health {
       for (const node of nodesOf(fault)) this.forgetful.add(node);
     // Nobody expects a traitor to come back.
     if (phase === 'heal' && !probe.confirmed && fault.kind !== 'byzantine' && !strikesOnly(this.copied, fault)) {
-      this.unconfirmed ??= `a probe did not confirm the end of ${fault.kind}`;
+      this.unconfirmed ??= `Assay could not confirm the end of ${fault.kind}`;
       this.hasUnhealedLinks ||= 'links' in fault;
       if (fault.kind === 'slow-apply') for (const node of fault.nodes) this.slowMachines.add(node);
     }

@@ -287,7 +287,8 @@ export class Liveness {
 
   private unjudgedMajority(): CheckResult[] {
     if (!this.options.healsMajorityFirst || this.healedMajority) return [];
-    const why = 'the system does not promise that a majority serves. Declare `electionMs` in the adapter';
+    const why =
+      'the system does not promise that a majority keeps serving clients. Declare `electionMs` in the adapter';
     return [notJudged(HEALED_MAJORITY, why)];
   }
 
@@ -299,7 +300,8 @@ export class Liveness {
     const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND;
     // If a traitor stays, the result itself says why it is not judged.
     if (isProven || (result.verdict === 'valid' && (lastPhase?.settled || this.health.isBetrayed))) return [result];
-    const summary = 'Not judged: the run never reached the point of waiting for its nodes while updates succeeded.';
+    const summary =
+      'Not checked: the run never reached the phase in which Assay waits for nodes to catch up while updates succeed.';
     return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, ...allMarked(result, 'no-promise') }];
   }
 
@@ -317,7 +319,7 @@ export class Liveness {
     const { nodes: failed } = unserved.failures;
     const unasked = [...lastPhase.serving].filter((node) => !failed.has(node));
     if (unasked.length === 0 || failed.size === 0 || failed.has(undefined)) return undefined;
-    const summary = `After the faults, the load's clients reached only nodes that do not serve. ${enumerated(unasked)} served a new client.`;
+    const summary = `After the faults, the workload's clients reached only nodes that do not serve. ${enumerated(unasked)} served a new client.`;
     return { ...check, verdict: 'valid', caveat: 'warning', summary, ...allMarked(check, 'other-node-served') };
   }
 }

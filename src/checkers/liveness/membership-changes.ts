@@ -199,11 +199,11 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
       ? `${leadership.node} ${failed}, although it led a healthy cluster`
       : `the cluster kept no leader and ${failed}, although it was healthy`,
     story: [
-      `From ${showTime(beganUs)} on, whoever led was asked again and again to ${change}.`,
-      `From ${showTime(fromUs)} on, ${led}, no other fault was in force, and no node was catching up.`,
+      `From ${showTime(beganUs)} on, the current leader was asked repeatedly to ${change}.`,
+      `From ${showTime(fromUs)} on, ${led}, no other fault was active, and no node was catching up.`,
       `${showTime(timeUs)}: the change had not finished (${probe.detail}). The limit is ${formatDuration(overUs - fromUs)}.`,
     ],
-    circumstances: { reports: `The last try ended at ${showTime(timeUs)} (${probe.detail}).` },
+    circumstances: { reports: `The last attempt ended at ${showTime(timeUs)} (${probe.detail}).` },
     operations: [],
     nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
     // Date the anomaly at the start of the standstill, so that the report's story ends there: later events cannot

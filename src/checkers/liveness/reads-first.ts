@@ -177,7 +177,7 @@ function anomalyOf(wait: Wait, update: InvokeEvent, read: InvokeEvent, servedUs:
     kind: READS_NEED_UPDATE,
     title: `a healthy cluster served no read for ${formatDuration(toUs - fromUs)}, until somebody wrote`,
     story: [
-      `From ${showTime(fromUs)} on, no fault was in force, ${leader} led, and all nodes were in its term.`,
+      `From ${showTime(fromUs)} on, no fault was active, ${leader} led, and all nodes were in its term.`,
       `${showTime(fromUs)} to ${showTime(toUs)}: nobody wrote, and none of ${count(reads, 'read')}${ofKey(read)} succeeded${error ? ` (${error})` : ''}.`,
       `${showTime(toUs)}: process ${update.process} invoked one ${update.f}${ofKey(update)}, which succeeded at once.`,
       `${showTime(servedUs)}: the read${ofKey(read)} succeeded. A new leader may be waiting for an update of its own term.`,

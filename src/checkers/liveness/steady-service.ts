@@ -292,7 +292,7 @@ class SteadyServiceChecker implements ProgressRule {
     const { length } = this.stallsUs;
     const ofTcp =
       this.tcpWaitedUs > 0
-        ? ` For ${formatDuration(this.tcpWaitedUs)}, TCP was still waiting to retransmit, which is not judged.`
+        ? ` For ${formatDuration(this.tcpWaitedUs)}, TCP was still waiting to retransmit, so that time was not checked.`
         : '';
     const stalls = length === 0 ? ofTcp : ` The machine or a node stalled ${count(length, 'time')}.`;
     const unjudged = this.whyNotJudged();
@@ -305,22 +305,22 @@ class SteadyServiceChecker implements ProgressRule {
   private whyNotJudged(): string | undefined {
     const { machine, judged } = this;
     if (this.isTooHasty)
-      return 'Not judged: clients give up before they could have asked every node. Raise --operation-timeout.';
+      return 'Not checked: clients give up before they could have asked every node. Raise --operation-timeout.';
     if (machine && !machine.seesStalls)
-      return 'Not judged: with such short timeouts, a stall of the machine could go unnoticed.';
+      return 'Not checked: with such short timeouts, a stall of the machine could go unnoticed.';
     const lengthOf = ({ fromUs, untilUs }: (typeof judged)[number]) => untilUs - fromUs;
     const [longest] = judged.toSorted((left, right) => lengthOf(right) - lengthOf(left));
     const longestUs = longest ? lengthOf(longest) : 0;
     if (!longest || longestUs <= 0)
-      return `Not judged: a healthy majority was never undisturbed${machine ? ' on a responsive machine' : ''}.`;
+      return `Not checked: a healthy majority was never undisturbed${machine ? ' on a responsive machine' : ''}.`;
     if (judged.every((each) => lengthOf(each) <= this.settlesUs + each.period.outageUs)) {
       const judgesLeaders =
         !machine && this.seesLeaders() && longestUs > Math.max(this.settlesUs, this.needlessAfterUs());
       const kept = judgesLeaders ? ` No working ${this.words.leader} was replaced in those periods.` : '';
-      return `Outages were not judged: that requires ${formatDuration(this.settlesUs + longest.period.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such period was ${formatDuration(longestUs)}.${kept}`;
+      return `Outages were not checked: that requires ${formatDuration(this.settlesUs + longest.period.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such period was ${formatDuration(longestUs)}.${kept}`;
     }
     const wasServed = judged.some(({ period }) => period.servedUs > period.fromUs);
-    return wasServed ? undefined : 'Not judged: no operation succeeded while a healthy majority was undisturbed.';
+    return wasServed ? undefined : 'Not checked: no operation succeeded while a healthy majority was undisturbed.';
   }
 
   private whatHeld(): string {

@@ -84,7 +84,7 @@ export class RepeatedRequests {
         ([, { givesValues, unknownValues, differing }]) => givesValues && unknownValues + differing > 0,
       ) ?? [];
     if (result.verdict !== 'invalid' || f === undefined) return result;
-    const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. Unless one of those operations explains it, this is a violation: ${result.summary}`;
+    const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. The following is a violation, unless one of those operations explains it: ${result.summary}`;
     return { ...result, verdict: 'unknown', summary, ...allMarked(result, 'incomplete-record') };
   }
 

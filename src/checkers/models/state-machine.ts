@@ -67,7 +67,7 @@ export function machineModel<State extends object>(
   function applied(state: MachineState<State>, operation: Operation): [MachineState<State>, Reply | undefined] {
     const first = appliedOnce(machine, state, operation);
     if (steps++ < REPEATED_STEPS && JSON.stringify(appliedOnce(machine, state, operation)) !== JSON.stringify(first)) {
-      const wayOut = 'Keep all that it remembers in its state, and use no time or randomness.';
+      const wayOut = 'Keep everything that the model remembers in its state, and use no time or randomness.';
       throw broken('gave two different answers or states', state, operation, wayOut);
     }
     const [next, reply] = first;
@@ -78,7 +78,7 @@ export function machineModel<State extends object>(
         'changed its state',
         state,
         operation,
-        'If that is meant, give it a list of reads without this one.',
+        'If that is intended, give the model a `reads` list without this operation.',
       );
     return first;
   }
@@ -120,7 +120,7 @@ function appliedOnce<State extends object>(
   } catch (cause) {
     const wayOut = /private/.test(messageOf(cause))
       ? 'Assay cannot copy private fields (#name), so make them public.'
-      : 'The check tries orders that never happened, so answer every operation in every state, if need be with a refusal.';
+      : 'The check tries orders that never happened, so answer every operation in every state, with a refusal if necessary.';
     throw broken(`threw "${messageOf(cause)}"`, state, operation, wayOut, cause);
   }
   if (outcome?.type === 'fail') return [state, { refusal: outcome.error }];

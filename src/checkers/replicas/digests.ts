@@ -12,7 +12,7 @@ import { RecentUpdates } from './recent-updates.js';
 const KEPT = { indexes: 4096, disputed: 64 } as const;
 
 const UNREPEATED =
-  'That proves nothing, because they did not repeat them, or were stalled: an index and its digest may have been read apart.';
+  'That proves nothing, because the nodes were stalled or did not report these digests again: an index and its digest may have been read at different moments.';
 
 /** The latest digest that one process gave for one index. */
 interface Reading {
@@ -149,14 +149,15 @@ export class Digests {
   /** What was compared, for a valid result. */
   get held(): string {
     const { given, compared, indexes } = this.totals;
-    if (given === 0) return 'No node gave a digest of its state, so no states were compared.';
-    if (compared === 0) return `No states were compared: no two of ${count(given, 'digest')} had one index and scope.`;
+    if (given === 0) return 'No node reported a digest of its state, so no states were compared.';
+    if (compared === 0)
+      return `No states were compared: no two of ${count(given, 'digest')} had the same index and scope.`;
     const left = this.nodes.filter((node) => !this.comparedNodes.has(node) && !this.faults.timeline.isTraitor(node));
     return [
       `${count(compared, 'digest')} of their states were compared, at ${count(indexes, 'index', 'indexes')}`,
       this.marked().length === 0
         ? ', and were equal.'
-        : '. Some differed, as a fault or the promise of the system allows.',
+        : ". Some differed, which a fault or the system's consistency model allows.",
       left.length > 0 ? ` None of ${enumerated(left)} was compared.` : '',
     ].join('');
   }
@@ -317,6 +318,6 @@ function describeBounds(agreed: number, differing: number): string {
 function titleOf({ point: { index, named }, pair: [earlier, later] }: Difference): string {
   const at = `at index ${index}${named === undefined ? '' : ` (${named})`}`;
   return earlier.node === later.node
-    ? `${later.node} had another digest ${at} after its restart than before`
+    ? `${later.node} had a different digest ${at} after its restart than before`
     : `${enumerated([earlier.node, later.node].sort())} had different digests ${at}`;
 }

@@ -224,5 +224,5 @@ export class ShortLogs {
 }
 
 function returned({ had, end }: Setback): string {
-  return `${end.node} had reported the commit index ${had.index}, and returned with a log that ended at ${end.lastIndex}`;
+  return `${end.node} had reported the commit index ${had.index}, and restarted with a log that ended at ${end.lastIndex}`;
 }

@@ -78,7 +78,7 @@ export class CommandCounter implements LoadEvidence {
     if (!all.some(([name, { succeeded }]) => succeeded > 0 && (meetsFaults(name) || isClosing(name))))
       return ['no driver, and no command after the drivers, exited with 0'];
     const hasMet = all.some(([, { faults }]) => faults.length > 0);
-    return hasNemeses && !hasMet ? ['no fault fell while a driver ran'] : [];
+    return hasNemeses && !hasMet ? ['no fault was injected while a driver ran'] : [];
   }
 
   describe(): string {

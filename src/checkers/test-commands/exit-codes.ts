@@ -73,12 +73,12 @@ export function exitCodes(): Checker {
     if (stuck) {
       const [ending, ...output] = stuck.error?.split('\n') ?? [];
       const said = output.length > 0 ? ` Its last line was ${quoteLogLine(output.at(-1) as string)}.` : '';
-      const summary = `${stuck.key} on ${stuck.value} ${ending}, which proves nothing.${said} If it needs more time, give --workload ${TEST_COMMANDS}:timeout=10m.`;
+      const summary = `${stuck.key} on ${stuck.value} ${ending}, which proves nothing.${said} If it needs more time, pass --workload ${TEST_COMMANDS}:timeout=10m.`;
       return { ...result, verdict: 'unknown', summary };
     }
-    const killed = facts.killed > 0 ? ` Not judged, because Assay killed or disturbed them: ${facts.killed}.` : '';
+    const killed = facts.killed > 0 ? ` Not checked, because Assay killed or disturbed them: ${facts.killed}.` : '';
     const failed =
-      facts.failed > 0 ? `${facts.failed} failed at an assertion, which its own check judges` : 'none failed';
+      facts.failed > 0 ? `${facts.failed} failed at an assertion, which the assertions check reports` : 'none failed';
     const summary = `${count(facts.succeeded, 'test command')} exited with 0, and ${failed}.${killed}`;
     return {
       ...result,

@@ -39,13 +39,15 @@ export class OwnWorkload {
   doubts(): string[] {
     if (!this.seesAnswers || this.isSeen) return [];
     return [
-      `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered a companion, and no companion reached a new assertion. ` +
-        'Keep the workload running and out of --services, or write a client: `assay new system NAME --compose FILE`',
+      `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered an auxiliary ` +
+        'machine, and no auxiliary machine reached a new assertion. Keep the workload running and out of ' +
+        '--services, or write a client: `assay new system NAME --compose FILE`',
     ];
   }
 
   warnings(hasAssertions: boolean): string[] {
-    if (!hasAssertions) return ['There are no test commands, and no assertion came true, so only crashes were judged.'];
+    if (!hasAssertions)
+      return ['There are no test commands, and no assertion came true, so only crashes were checked.'];
     return this.seesAnswers || this.isSeen
       ? []
       : ['There are no test commands, and only the simulator sees whether a workload runs.'];

@@ -58,7 +58,7 @@ export class AnsweredSteps {
     const [first] = this.anomalies;
     if (first !== undefined) {
       const others = this.wrong > 1 ? ` (in total, ${count(this.wrong, 'transaction')} got such answers)` : '';
-      const also = result.verdict === 'invalid' ? ` Judged by the requested writes: ${result.summary}` : '';
+      const also = result.verdict === 'invalid' ? ` Assuming the requested writes: ${result.summary}` : '';
       const { caveat: _, ...rest } = result;
       const { excluded: __, 'not excluded': ___, ...facts } = result.facts;
       return {
@@ -74,7 +74,7 @@ export class AnsweredSteps {
       summary += ` ${count(this.reordered, 'answer')} had the requested reads in another order.`;
     }
     if (this.unanswered > 0) {
-      summary += ` The reads of ${count(this.unanswered, 'acknowledged transaction')} were not judged: the answers have no value.`;
+      summary += ` The reads of ${count(this.unanswered, 'acknowledged transaction')} were not checked: the answers have no value.`;
       if (verdict === 'valid') verdict = 'unknown';
     }
     return { ...result, summary, verdict };

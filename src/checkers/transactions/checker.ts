@@ -112,7 +112,7 @@ function summary(result: TransactionsResult): string {
   if (verdict === 'unknown') return `Undecided: ${result.because} (${scope}).${wayOut}`;
   if (verdict === 'valid') {
     const allowed = Object.entries(found).map(([kind, times]) => `${times} ${kind}`);
-    const also = allowed.length > 0 ? ` Anomalies that it allows: ${allowed.join(', ')}.` : '';
+    const also = allowed.length > 0 ? ` Anomalies that this level allows: ${allowed.join(', ')}.` : '';
     const open = result.untried.includes(isolation) ? ', although not every order of the writes was tried' : '';
     return `Nothing in ${scope} contradicts ${levelName(isolation)}${open}.${also}`;
   }

@@ -123,7 +123,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     unread + uncompared === 0
       ? `All ${consumed} are steps of the specification.`
       : `Of ${consumed}, ${grouped(unread + uncompared)} had a message that could not be ${unread > 0 ? 'read' : 'compared'}. The others are steps of the specification.`;
-  const left = ofTraitors === 0 ? '' : ` Not judged: ${count(ofTraitors, 'event')} of traitors.`;
+  const left = ofTraitors === 0 ? '' : ` Not checked: ${count(ofTraitors, 'event')} of traitors.`;
   return verdictOnTrace({
     checker: name,
     facts,
@@ -142,12 +142,12 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     ],
     ifValid: [
       steps + left,
-      ...(invariants.cuts === 0 ? ['No consistent cut was found for its invariants.'] : []),
+      ...(invariants.cuts === 0 ? ['No consistent cut was found at which to check the invariants.'] : []),
       ...(invariants.cuts > 0 && engine.hasSkippedLastCut
-        ? ['Its invariants did not judge the end, because some sends are missing.']
+        ? ['The invariants were not checked at the end of the trace, because some sends are missing.']
         : []),
       ...(engine.schedule.thinned > 0
-        ? [`The states are large, so its invariants judged only ${count(invariants.cuts, 'cut')}.`]
+        ? [`The states are large, so the invariants were checked at only ${count(invariants.cuts, 'cut')}.`]
         : []),
     ].join(' '),
   });

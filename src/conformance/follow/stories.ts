@@ -187,7 +187,7 @@ export class Stories {
     const why =
       stop.kind === 'undecided' && stop.reason
         ? this.reason(stop.reason, stop.step).join(' ')
-        : `It has too many choices or results for the limit of ${count(this.maxStates, 'state')}. Give more of "state" or "picks" in the events, or raise --max-states.`;
+        : `It has too many choices or results for the limit of ${count(this.maxStates, 'state')}. Record more of "state" or "picks" in the events, or raise --max-states.`;
     return `After ${progress}, ${step} could not be decided. ${why}`;
   }
 

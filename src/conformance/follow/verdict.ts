@@ -48,7 +48,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
     }
     if (doubt !== 'too-many-orders') return result('unknown', stories.doubt(doubt, progress));
     const ends = anomalies.map(({ title, story }) => ` ${title}. ${story[0]}`).join('');
-    const wayOut = 'Give the events "order", or raise --max-states.';
+    const wayOut = 'Add "order" to the events, or raise --max-states.';
     return result(
       'unknown',
       `The files have too many orders to try. ${wayOut} The best one ends after ${progress}.${ends}`,
@@ -60,7 +60,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
   const allowed = `${steps === 1 ? 'The one step is' : `All ${grouped(steps)} steps are`} allowed by ${title}${isSearched(files) ? ', in at least one order of the files' : ''}.`;
   const { possible } = ending;
   if (possible !== undefined) {
-    const doubt = `But ${possible.invariant} may be violated after ${stepInWords(possible.step)}: that depends on choices which the trace does not show. Give more of "state" or "picks" in the events.`;
+    const doubt = `But ${possible.invariant} may be violated after ${stepInWords(possible.step)}: that depends on choices which the trace does not show. Record more of "state" or "picks" in the events.`;
     return result('unknown', `${allowed} ${doubt}`);
   }
   const held =

@@ -19,7 +19,7 @@ export function namesFile(name: string): boolean {
 /** Builds the hint of the error for a name that is neither a file nor one of the `known` protocols. */
 export function otherProtocols(name: string, known: Iterable<string>): string {
   const wayOut = didYouMean(name, known);
-  return wayOut.endsWith('?') ? wayOut : `${wayOut} Your own is a file, such as ./paxos.ts.`;
+  return wayOut.endsWith('?') ? wayOut : `${wayOut} For your own specification, name a file, such as ./paxos.ts.`;
 }
 
 /** @throws AssayError `bad-argument` if the file belongs to TLA+ */

@@ -163,7 +163,7 @@ function withDuties(ofSteps: CheckResult, duties: Duties): CheckResult {
   if (violations.total === 0) return { ...result, facts };
   const { reason: _, ...rest } = result;
   const lapses = violations.anomalies();
-  const summary = `Against the duties of a replica, which are not part of the specification (${violations.rules().join(', ')}): ${lapses[0]?.title}.`;
+  const summary = `A replica broke protocol rules that Assay checks in addition to the specification (${violations.rules().join(', ')}): ${lapses[0]?.title}.`;
   const counts = Object.entries(violations.byRule()).map(([kind, times]) => [
     kind,
     times + Number(result.facts[kind] ?? 0),

@@ -113,7 +113,7 @@ export class WrittenEvents {
       conclude() {
         const result = checker.conclude(0) as CheckResult;
         if (result.reason !== 'harness') return result;
-        const what = result.summary.replace(/^.*? failed: /, `${name} cannot judge the trace: `).replace(/\.$/, '');
+        const what = result.summary.replace(/^.*? failed: /, `${name} cannot check the trace: `).replace(/\.$/, '');
         throw new AssayError(
           'bad-file',
           what,

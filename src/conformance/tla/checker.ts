@@ -87,7 +87,7 @@ export class Checker {
     const full = await this.verdict(false);
     const [suspect] = frugal.anomalies;
     if (full.verdict !== 'unknown' || suspect === undefined) return full;
-    const hint = `With unrecorded steps only where an event needs them, ${suspect.title}. ${suspect.story[0]}`;
+    const hint = `If unrecorded steps are assumed only where an event needs them, ${suspect.title}. ${suspect.story[0]}`;
     return { ...full, summary: `${full.summary} ${hint}` };
   }
 

@@ -35,13 +35,13 @@ export function resultOfSuccess(
       : []),
     ...scope.ofFirstStates.map(
       (name) =>
-        `The property ${name} has no temporal operator, so TLC checked it only in the first states. Make it an INVARIANT.`,
+        `The property ${name} has no temporal operator, so TLC checked it only in the initial states. Make it an INVARIANT.`,
     ),
     ...(scope.random ? [drawOf(scope.random, sources)] : []),
   ];
   if (doubts.length > 0)
     return doubted(result('valid', `TLC found no violation in ${count(distinct, 'state')}.`), doubts);
-  return result('valid', scope.steps === 0 ? `${held} All are first states: no step is possible.` : held);
+  return result('valid', scope.steps === 0 ? `${held} All are initial states: no step is possible.` : held);
 }
 
 function whyNothingWasJudged(scope: Scope, model: Model, distinct: number): string | undefined {
@@ -50,10 +50,10 @@ function whyNothingWasJudged(scope: Scope, model: Model, distinct: number): stri
     return 'The configuration names no behaviour, so nothing was checked. Give it SPECIFICATION, or INIT and NEXT.';
   }
   if (scope.firstStates === 0) return `${init} allows no state, so nothing was checked.`;
-  if (distinct === 0) return `${constraintsOf(model)} cut off every first state, so no step was checked.`;
+  if (distinct === 0) return `${constraintsOf(model)} cut off every initial state, so no step was checked.`;
   if (scope.steps === 0 && scope.cutSteps > 0)
-    return `${constraintsOf(model)} cut off every step from the first states.`;
-  if (distinct === 1) return `No step of ${step} leaves the first state, so only that state was checked.`;
+    return `${constraintsOf(model)} cut off every step from the initial states.`;
+  if (distinct === 1) return `No step of ${step} leaves the initial state, so only that state was checked.`;
   if (checked.length > 0 || scope.checksDeadlock || hasPostcondition || sources.mentions('Assert')) return undefined;
   return `TLC explored all ${count(distinct, 'state')}, but had nothing to check in them. Name invariants with --invariant.`;
 }

@@ -28,7 +28,9 @@ export function withDraw(
 ): CheckResult {
   if (random === undefined || (result.verdict === 'valid' && invariants.length === 0)) return result;
   const [first] = result.anomalies;
-  const rest = first ? `With the value that TLC drew, ${first.title}. ${first.story[0] ?? ''}`.trim() : result.summary;
+  const rest = first
+    ? `With the value that TLC chose at random, ${first.title}. ${first.story[0] ?? ''}`.trim()
+    : result.summary;
   return {
     ...result,
     verdict: 'unknown',

@@ -113,7 +113,10 @@ function optionsOf(config: NodeConfig, system: System): Record<string, unknown> 
 export function hostedNodeOf(system: System) {
   const { hosted } = nodeTraitsOf(system);
   if (!hosted) {
-    throw new AssayError('bad-argument', `${system.name} is a server of its own, not hosted by this process`);
+    throw new AssayError(
+      'bad-argument',
+      `${system.name} is a separate server, not a TypeScript state machine that this process can run`,
+    );
   }
   return hosted;
 }

@@ -157,9 +157,9 @@ export function markedIn(parts: readonly Pick<CheckResult, 'marked'>[]): Pick<Ch
   return marked.length > 0 ? { marked } : {};
 }
 
-/** @param why continues "Not judged: " */
+/** @param why continues "Not checked: " */
 export function notJudged(checker: string, why: string, facts: CheckResult['facts'] = {}): CheckResult {
-  return { checker, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.`, anomalies: [], facts };
+  return { checker, verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${why}.`, anomalies: [], facts };
 }
 
 /** A finding that is excused, doubted, or the consequence of another. */

@@ -48,8 +48,8 @@ export function byzantinePromiseOf(
   if (misfit === undefined) return { traitors, quorum, durable };
   throw new AssayError(
     'bad-argument',
-    `the system ${system.name} promises in \`byzantine\` ${misfit}`,
-    'Give another number with --nodes, or write `byzantine` as a function of the options and the number of nodes.',
+    `the system ${system.name} has a \`byzantine\` field that promises ${misfit}`,
+    'Pass another number with --nodes, or write `byzantine` as a function of the options and the number of nodes.',
   );
 }
 

@@ -40,8 +40,8 @@ export function arbitraryOperations(
   keys?: RotatingKeys,
 ): Required<Pick<WorkloadRun, 'next' | 'simplerThan'>> & Pick<WorkloadRun, 'renewKeys'> {
   if (typeof arbitrary?.generate !== 'function' || typeof arbitrary.shrink !== 'function') {
-    const wayOut = 'Give one arbitrary of fast-check 3 or 4. Join several with fc.oneof(…).';
-    throw new AssayError('plugin', 'the second argument of arbitraryOperations is no arbitrary', wayOut);
+    const wayOut = 'Pass one arbitrary of fast-check 3 or 4. Join several with fc.oneof(…).';
+    throw new AssayError('plugin', 'the second argument of arbitraryOperations is not a fast-check arbitrary', wayOut);
   }
   const origins = new WeakMap<Operation, Drawn>();
   const operationOf = (drawn: Drawn, keyOf: () => string | undefined): Operation => {

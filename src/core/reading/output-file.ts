@@ -14,7 +14,7 @@ export function writing<Result>(option: string, path: string, write: () => Resul
     return write();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
-    const wayOut = 'Name a place in a folder that you can write to, on a disk with room.';
+    const wayOut = 'Choose a path in a writable folder, on a disk with free space.';
     throw new AssayError('bad-argument', `${option} cannot write ${path}: ${messageOf(error)}`, wayOut, {
       cause: error,
     });

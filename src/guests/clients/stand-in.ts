@@ -23,8 +23,8 @@ export async function standInFor(system: System, options: unknown, file: Adapter
   if (!opens) return system;
   throw new AssayError(
     'unsupported',
-    `the clients of ${system.name} open connections, so the simulator runs them in a process of their own, which loads the adapter from its file. This system has no adapter file`,
-    'Put it into a file in systems/, or try --backend docker.',
+    `the system ${system.name} has no adapter file. The simulator needs that file, because clients that open connections run in a separate process, which loads the adapter`,
+    'Put the adapter into a file in systems/, or try --backend docker.',
   );
 }
 

@@ -36,7 +36,8 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
 /** The error for a failed `go` command, with advice. */
 export function failureOf(folder: string, stderr: string, { missing }: Lookup, toolchain: Toolchain): AssayError {
   const said = stderr.trim().split('\n').slice(0, LINES_SHOWN).join('\n');
-  if (/^# (net|syscall)$/m.test(stderr)) return misfit(toolchain, `its library does not compile with them:\n${said}`);
+  if (/^# (net|syscall)$/m.test(stderr))
+    return misfit(toolchain, `its library does not compile with Assay's changes:\n${said}`);
   const names = missing.map((each) => each.split(' ')[0]).join(' ');
   const wayOut =
     missing.length > 0

@@ -294,7 +294,7 @@ export class GuestProcess implements Machine {
     return {
       kind: 'unsupported',
       what: `left ${MOST_BYTES_TEXT} of its stdin unread`,
-      wayOut: 'Read it, and send less.',
+      wayOut: 'Make the node read its stdin, and send it less.',
     };
   }
 

@@ -18,7 +18,7 @@ export function launchOfProgram(
   if (envFile && !variables) {
     throw new AssayError(
       'unsupported',
-      `it takes a shell to read ${envFile}, the \`envFile\` of ${id}`,
+      `${envFile}, the \`envFile\` of ${id}, has syntax that only a shell can read`,
       'Write plain NAME=value lines, or use `env`.',
     );
   }

@@ -59,7 +59,7 @@ function programOf(id: MachineId, file: string | URL): Program {
   const program = programOfServer({ program: file, native: true }, undefined);
   const other = otherWayOf(program);
   if (!other) return program;
-  const what = `the program of the companion ${id} is ${other.kind}, but a companion runs only Linux programs`;
+  const what = `the program of the auxiliary machine ${id} is ${other.kind}, but an auxiliary machine runs only Linux programs`;
   throw new AssayError('unsupported', what, 'Build it for Linux.');
 }
 

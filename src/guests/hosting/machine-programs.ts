@@ -75,6 +75,10 @@ export class MachinePrograms implements Programs {
   private machine(id: MachineId): GuestNode {
     const machine = this.machines.get(id);
     if (machine) return machine;
-    throw new AssayError('unknown-name', `there is no node or companion ${id}`, didYouMean(id, this.machines.keys()));
+    throw new AssayError(
+      'unknown-name',
+      `there is no node or auxiliary machine ${id}`,
+      didYouMean(id, this.machines.keys()),
+    );
   }
 }

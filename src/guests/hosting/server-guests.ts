@@ -80,7 +80,8 @@ export class ServerGuests extends Servers {
   private requireLinux(what: string): void {
     const program = programOfServer(this.server, this.context.options.systemOptions);
     if (isForLinux(program)) return;
-    const wayOut = "Use a Linux program, or give a script `native: true`. The adapter's `requests` work with all.";
+    const wayOut =
+      "Use a Linux program, or set `native: true` for a script. The adapter's `requests` work with every kind of program.";
     throw new AssayError(
       'unsupported',
       `${what} starts a Linux process, but ${program.file} runs in a sandbox`,

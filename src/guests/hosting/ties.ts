@@ -74,8 +74,8 @@ function refuseSandboxes(tied: readonly TiedMachine[], { options }: Surroundings
     if (!mount) continue;
     throw new AssayError(
       'unsupported',
-      `${mount.machine.id} cannot see the volume ${name}, which is not its own to write, because ${program.file} runs in a sandbox`,
-      "Use a Linux program, or give a script `native: true`. Or give it the files in its command's `files`.",
+      `${mount.machine.id} cannot see the volume ${name}, because ${program.file} runs in a sandbox, where a node sees only its own writable volumes`,
+      "Use a Linux program, or set `native: true` for a script. Or list the files in the command's `files`.",
     );
   }
 }

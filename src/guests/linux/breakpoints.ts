@@ -85,7 +85,7 @@ export class Breakpoints {
     const isNamed = packages?.some((each) => isNamedBy(each, basename(path)));
     if (!role && !isNamed) return NO_PLACES;
     if (!isOnMachine) {
-      const limit = `Assay cannot see the functions of ${path}, which lies on the node's own disk.`;
+      const limit = `Assay cannot see the functions of ${path}, which is on the node's own disk.`;
       return { ...NO_PLACES, limits: role === 'library' && !isNamed ? [] : [limit] };
     }
     const choice = { role: isNamed ? 'own' : role, packages } as const;

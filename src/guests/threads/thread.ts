@@ -118,7 +118,10 @@ export class Thread {
   private awaitWorker(): unknown {
     if (this.channel.waitWhile(SIDE.worker, this.isInspected ? undefined : SILENCE_MS)) return this.takeMessages()[0];
     this.terminate();
-    throw new AssayError('harness', `A worker for a guest did not answer within ${SILENCE_MS / 1000} s.`);
+    throw new AssayError(
+      'harness',
+      `A worker thread that runs your program did not answer within ${SILENCE_MS / 1000} s.`,
+    );
   }
 
   private takeMessages(): unknown[] {
@@ -126,7 +129,7 @@ export class Thread {
     const messages = this.channel.takeAll();
     if (!isBroken) return messages;
     this.terminate();
-    const message = `A worker for a guest has failed: ${messages.at(-1)}`;
+    const message = `A worker thread that runs your program has failed: ${messages.at(-1)}`;
     throw new AssayError('harness', message, 'If memory ran out, use fewer --jobs.');
   }
 

@@ -142,8 +142,8 @@ export class SharedVolume {
     const owner = this.volume.owner.machine.id;
     if (machine.isNode) {
       return {
-        what: `${what}, which lies on the disk of ${owner}, so that the power failures of ${machine.id} could not strike it`,
-        wayOut: `If only ${machine.id} writes there, make the volume read-only in the other nodes. Otherwise give each node a volume of its own. If no fault need strike it, give it \`holdsNoData\`.`,
+        what: `${what}, which is on the disk of ${owner}, so that the power failures of ${machine.id} could not affect it`,
+        wayOut: `If only ${machine.id} writes there, make the volume read-only in the other nodes. Otherwise give each node a volume of its own. If faults do not need to affect the volume, set its \`holdsNoData\`.`,
       };
     }
     return {
@@ -196,7 +196,9 @@ export class SharedVolume {
     const earlier = this.given.get(path);
     if (earlier?.content.equals(content)) return;
     if (earlier || this.kept) {
-      const why = earlier ? `${earlier.by} has another` : `${this.volume.owner.machine.id} has already started`;
+      const why = earlier
+        ? `${earlier.by} has a different file at that path`
+        : `${this.volume.owner.machine.id} has already started`;
       const what = `the \`files\` of ${machine.id} have ${path} in the volume ${this.name}, but ${why}`;
       throw new AssayError('unsupported', what, 'Put that file outside the volume.');
     }

@@ -123,7 +123,7 @@ function requireMountable(mounted: Mounted, ofMachine: readonly Mounted[]): void
   for (const other of ofMachine.filter((each) => each !== mounted)) {
     if (other.volume === volume) throw refusal(`it has that volume at ${other.path} too`, 'Mount it once.');
     if (other.volume.mounts.length > 1 && isWithin(path, other.path)) {
-      throw refusal(`that lies in the shared volume ${other.volume.name}`, 'Mount the two side by side.');
+      throw refusal(`that path is in the shared volume ${other.volume.name}`, 'Mount the two side by side.');
     }
   }
 }

@@ -20,13 +20,13 @@ const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
 
 /** The option that names a user's checkout of the library. */
 export function sourceOption(library: string) {
-  return z.string().min(1).optional().describe(`a checkout of ${library} over which the node is built`);
+  return z.string().min(1).optional().describe(`a checkout of ${library} to build the node with`);
 }
 
 /** A hunt seldom draws it, because such a run costs several times as much. */
 export const NATIVE_OPTION = flag(false)
   .meta({ drawn: [...Array(11).fill(false), true] })
-  .describe('run as a Linux program instead of WebAssembly, so that Assay sees functions and holds threads');
+  .describe('run as a Linux program instead of WebAssembly, so that Assay can see functions and pause threads');
 
 /** Describes the Go node in the given subfolder. The node gets its options as JSON, and speaks Maelstrom's protocol. */
 export function libraryNode(folder: string, versions?: Omit<NonNullable<Program['checkout']>, 'folder'>): ProgramNode {

@@ -3,7 +3,7 @@ import { TOPOLOGIES } from './topology.js';
 
 export const optionsSchema = z.object({
   bin: z.string().optional().describe('the program of a node: a path, or a command in PATH'),
-  args: z.string().optional().describe('its arguments, as in a shell: "--id 7 \'two words\'"'),
+  args: z.string().optional().describe("the program's arguments, as in a shell: \"--id 7 'two words'\""),
   lockStep: flag(false).describe('the program takes its time and its seed from the simulator'),
   native: flag(false).describe('the simulator runs a script under the real `node`, not in its sandbox'),
   durable: flag(false).describe('nodes keep their state in their folder, so they must survive a kill'),
@@ -16,7 +16,10 @@ export const optionsSchema = z.object({
   status: flag(false).describe('nodes answer the message `status`; otherwise their traffic shows who leads'),
   firstNode: wholeNumber(0, { min: 0, max: 1 }).describe('0: nodes are n0, n1, …; 1: they are n1, n2, …'),
   latency: durationMs(0).describe('mean delay of messages between nodes, and to and from services'),
-  latencyDist: z.enum(['constant', 'uniform', 'exponential']).default('constant').describe('how that delay varies'),
+  latencyDist: z
+    .enum(['constant', 'uniform', 'exponential'])
+    .default('constant')
+    .describe('how the message delay varies'),
   topology: z.enum(TOPOLOGIES).default('grid').describe('the neighbours that nodes of `broadcast` are given'),
   duplicateRequests: flag(false).describe("faults may also duplicate a client's request that a node forwards"),
   mapping: z

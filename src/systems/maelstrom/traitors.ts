@@ -99,7 +99,7 @@ export class Traitors {
     const [first] = this.sinceUs;
     if (!first) return result;
     const [node, timeUs] = first;
-    const stop = `Checked only until ${showTime(timeUs)}, when ${node} became a traitor: the rules assume none.`;
+    const stop = `Checked only until ${showTime(timeUs)}, when ${node} became a traitor: the rules assume honest nodes.`;
     if (result.verdict === 'invalid') return result;
     return {
       ...(result.verdict === 'valid' && { caveat: 'not-judged' }),

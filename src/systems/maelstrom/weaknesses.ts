@@ -3,23 +3,23 @@ import type { Options } from './options.js';
 
 const FORGETS: Weakness = {
   treatment: 'left-out',
-  reason: 'most such nodes store nothing; give --durable if yours keeps its state in its folder',
+  reason: 'most Maelstrom nodes store nothing; pass --durable if yours keeps its state in its folder',
 };
 
 const LOSES_STATE: Weakness = {
   ...FORGETS,
   blame:
-    'The likely cause: nodes were killed, and most such nodes store nothing. If yours does, give --durable; if not, inject no kill.',
+    'The likely cause: nodes were killed, and most Maelstrom nodes store nothing. If your node stores its state, pass --durable; otherwise leave out the nemesis kill.',
 };
 
 const ANSWERS_NOBODY: Weakness = {
   treatment: 'left-out',
-  reason: '--availability would count the requests that it keeps from a node',
+  reason: '--availability would count the requests that this fault blocks as failures',
 };
 
 const WAITS: Weakness = {
   treatment: 'safety-only',
-  reason: 'clocks jumped, and many such nodes take their timeouts from the wall clock',
+  reason: 'clocks jumped, and many Maelstrom nodes take their timeouts from the wall clock',
 };
 
 const OF_STORAGE: readonly FaultKind[] = [...kindsWith('may-crash'), 'disk-slow'];

@@ -62,7 +62,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   function checkPartial(lack: string): CheckResult {
     const summary = `No step was checked, because ${protocol} needs a complete trace: ${lack}.`;
     const partial = survey.checkPartial?.(events());
-    const instead = partial ? `; ${partial.checker} judged the steps,` : ',';
+    const instead = partial ? `; ${partial.checker} checked the steps,` : ',';
     const facts = {
       ...partial?.facts,
       [JUDGED_BY]: `The specification ${protocol} was not executed${instead} because ${lack}.`,

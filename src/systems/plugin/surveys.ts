@@ -85,7 +85,7 @@ export function raftSurvey(
       ];
       if (lacks.length === 0) return checkers(steps.has('BecomePreCandidate'));
       const isWhole = lacks.length === 1 && absent.join() === ROUNDS;
-      return `the trace ${lacks.join(', and ')}${isWhole ? '. For a Raft without rounds, set `complete: true` in `specification`' : ''}`;
+      return `the trace ${lacks.join(', and ')}${isWhole ? '. If your Raft has no `round` field, set `complete: true` in `specification`' : ''}`;
     },
     checkPartial(events) {
       const checker = survey.partialChecker(nodes);

@@ -117,7 +117,7 @@ class TraceEnd {
     const sentence = `${lack.sentence}${advice}`;
     const facts = {
       ...result.facts,
-      [JUDGED_BY]: 'The specification judged only a part of the run, because the trace lacks steps.',
+      [JUDGED_BY]: 'Only part of the run was checked against the specification, because the trace lacks steps.',
     };
     if (result.verdict === 'valid') {
       const { caveat: _, ...plain } = result;

@@ -9,7 +9,7 @@ import { wrapChecker } from './wrap-checker.js';
  */
 export type MemberKnowledge = 'all' | 'steps' | 'nothing';
 
-const WAY_OUT = 'To judge such steps, leave out the nemesis `membership`.';
+const WAY_OUT = 'To check such steps, leave out the nemesis `membership`.';
 
 /** Makes a violation unknown if a change of members or a wipe that the specification does not know may explain it. */
 export function allowingForChanges(
@@ -29,10 +29,10 @@ export function allowingForChanges(
 
 function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: MemberChanges): CheckResult {
   const follows = (timeUs: Micros, { fromUs, toUs = fromUs }: Anomaly) => toUs === undefined || toUs >= timeUs;
-  const changed = `Assay changed the members from ${showTime(firstUs)} on.`;
+  const changed = `Assay changed the membership from ${showTime(firstUs)} on.`;
   const explain = (anomaly: Anomaly): string | undefined => {
     if (knows === 'nothing')
-      return follows(firstUs, anomaly) ? `${changed} The specification has a fixed set of them.` : undefined;
+      return follows(firstUs, anomaly) ? `${changed} The specification has a fixed set of members.` : undefined;
     const wipe = wipes.find(({ node, timeUs }) => follows(timeUs, anomaly) && anomaly.nodes?.includes(node));
     return wipe && `Assay wiped the disk of ${wipe.node} after ${showTime(wipe.timeUs)}, which no step records.`;
   };
@@ -45,7 +45,10 @@ function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: 
       reason: 'undecided',
       summary: `${explanation} That may be why ${first.title}. ${WAY_OUT}`,
       anomalies: [],
-      facts: { ...result.facts, [JUDGED_BY]: 'The specification judged only the steps before a change of members.' },
+      facts: {
+        ...result.facts,
+        [JUDGED_BY]: 'Only the steps before a membership change were checked against the specification.',
+      },
     };
   }
   if (knows === 'nothing' || !result.anomalies.every((anomaly) => follows(firstUs, anomaly))) return result;

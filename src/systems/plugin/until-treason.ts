@@ -37,8 +37,11 @@ export function untilTreason(checker: Checker): Checker {
         ...rest,
         verdict: 'valid',
         caveat: 'not-judged',
-        summary: `Not judged: the steps from ${showTime(sinceUs)} on, when a node became a traitor. Until then: ${result.summary}`,
-        facts: { ...result.facts, [JUDGED_BY]: 'The specification judged only the steps before the first traitor.' },
+        summary: `Not checked: the steps from ${showTime(sinceUs)} on, when a node became a traitor. Until then: ${result.summary}`,
+        facts: {
+          ...result.facts,
+          [JUDGED_BY]: 'Only the steps before the first traitor were checked against the specification.',
+        },
       };
     },
   });

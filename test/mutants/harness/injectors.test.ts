@@ -48,8 +48,8 @@ const pretends: Mutation = () => {
 };
 
 describe('the evidence of a run notices', () => {
-  const NO_EFFECT = /did not confirm .* took effect/;
-  const NOT_HEALED = /did not confirm .* was healed/;
+  const NO_EFFECT = /could not confirm .* took effect/;
+  const NOT_HEALED = /could not confirm .* was healed/;
 
   function runUnder(nemesis: string): Promise<RunRecord> {
     const nemeses = parsePluginSpecs('nemesis', nemesis).map(({ name, options }) => ({

@@ -64,7 +64,9 @@ describe("a guest's own assertions", () => {
       FULL_DISK,
     );
     expect(failures).toEqual([failure('no entry is lost')]);
-    expect(check?.summary).toContain('Excused, as reports of an injected error of the disk: "reset of the store".');
+    expect(check?.summary).toContain(
+      'Not counted as violations, because they report an injected disk error: "reset of the store".',
+    );
     expect(record.assertions).toMatchObject([{ wasFalse: 1 }, { wasFalse: 0, wasExcused: 1 }]);
   });
 

@@ -212,7 +212,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     const observer = new FunctionsObserver();
     const record = await performTrial(runOf(file, {}), { ...environment, onFunctions: observer.onFunctions });
     expect(describeGaps(observer.addTo({}, record, undefined).functions)).toMatch(
-      /functions ran\. release has no debug information, so inlined functions are unseen/,
+      /functions ran\. release has no debug information, so inlined functions are invisible/,
     );
   });
 

@@ -109,7 +109,7 @@ describe('the steps that a guest writes to its file', () => {
   });
 
   it.each([
-    ['{"name":', 'its line 1 is no step'],
+    ['{"name":', 'its line 1 is not a step'],
     ['{"term":1}', 'it needs a "name"'],
     ['{"name":"Send","to":2,"message":{}}', 'it needs a node\'s id in "to"'],
   ])('are not judged after the line %s', async (line, problem) => {
@@ -151,7 +151,7 @@ describe('the steps that a guest writes to its file', () => {
     const { record, checks } = await runOf(recording('raft', { AT_START }));
     expect(checks).toMatchObject([{ checker: 'raft-partial' }]);
     expect(record.narrative).toContain(
-      'The specification raft was not executed; raft-partial judged the steps, because the trace lacks InitState, UpdateTerm, BecomeFollower, Vote, Append, Durable, AdvanceCommit, Apply, Send, Receive, BecomeLeader.voters.',
+      'The specification raft was not executed; raft-partial checked the steps, because the trace lacks InitState, UpdateTerm, BecomeFollower, Vote, Append, Durable, AdvanceCommit, Apply, Send, Receive, BecomeLeader.voters.',
     );
   });
 

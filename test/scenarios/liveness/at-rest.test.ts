@@ -48,7 +48,7 @@ const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine]
   ],
   [
     'needless-election',
-    /n\d was deposed while one client asked/,
+    /n\d was deposed while a single client sent/,
     [
       'commitment',
       '    node.membership.configurationCommitted();',

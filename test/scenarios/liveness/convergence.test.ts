@@ -164,7 +164,7 @@ describe('replicas of PBFT that answer no client', () => {
     const record = await runOf(mute('n1'), { nodes: 4, rate: 20 });
     expect([record.verdict, checkOf(record, 'at-rest')]).toMatchObject([
       'valid',
-      { caveat: 'warning', summary: expect.stringContaining('n1 did not answer a lone client') },
+      { caveat: 'warning', summary: expect.stringContaining('n1 did not answer a single client') },
     ]);
   });
 
@@ -189,7 +189,7 @@ describe('a kind of operation that never succeeds', () => {
   it('makes a run invalid', async () => {
     const record = await runOf(refusing(() => true));
     expect(firstFailureOf(record)).toEqual({ checker: 'availability', rule: 'never-succeeded' });
-    expect(record.narrative[0]).toMatch(/no cas ever succeeded: \d+ tries failed under load, .* \(not supported\)/);
+    expect(record.narrative[0]).toMatch(/no cas ever succeeded: \d+ attempts failed under load, .* \(not supported\)/);
   });
 
   it('does not if it was only unlucky', async () => {
@@ -287,7 +287,10 @@ describe('a run whose cluster hardly served', () => {
       { fromUs: 5e5, untilUs: 4e6, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n1', 'n2', 'n3'] } },
     ];
     const evidence = checkOf(await runOf(raft, { timeLimitMs: 5000, rate: 20, schedule: { faults } }), 'evidence');
-    expect(evidence).toMatchObject({ caveat: 'warning', summary: expect.stringContaining('Nothing succeeded') });
+    expect(evidence).toMatchObject({
+      caveat: 'warning',
+      summary: expect.stringContaining('No operation succeeded while'),
+    });
   });
 
   it('gets a warning if nearly all operations were dropped', async () => {

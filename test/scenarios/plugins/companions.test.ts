@@ -28,7 +28,7 @@ describe.skipIf(await lacksSupervisor())('a fault that names a companion', () =>
     expect(record.facts.companions).toContain('tools');
     expect(record.checks.find(({ checker }) => checker === 'evidence')).toMatchObject({
       caveat: 'warning',
-      summary: expect.stringContaining('The faults struck only companions or their links'),
+      summary: expect.stringContaining('The faults affected only auxiliary machines or their links'),
     });
   });
 

@@ -87,7 +87,7 @@ describe('a fault that is never healed', () => {
     expect(record.verdict).toBe('unknown');
     expect(summaryOf(record, 'evidence')).toMatch(/the harness gave up after .*; n3 was not added and keeps its data/);
     expect(summaryOf(record, 'availability')).toBe(
-      'The cluster did not recover, but it had no quorum: the harness never healed the cut fault of schedule.',
+      'The cluster did not recover, but it had no quorum: Assay never healed the cut fault of schedule.',
     );
   });
 });

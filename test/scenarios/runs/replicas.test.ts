@@ -73,7 +73,10 @@ describe('the digests of the replicas', () => {
 
   it('blame no correct cluster whose adapter reads index and digest apart', async () => {
     const { record } = await played(run({ rate: 300, timeLimitMs: 3000 }), undefined, raftWith(inStatus(true)));
-    expect(statusCheck(record)).toMatchObject({ verdict: 'valid', summary: expect.stringContaining('read apart') });
+    expect(statusCheck(record)).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringContaining('read at different moments'),
+    });
   });
 
   restInTurn(it).each([

@@ -99,7 +99,7 @@ describe('a sequence of faults', () => {
     expect(removal?.untilUs).toBeLessThan(20_000_000);
     expect(record.checks.find(({ checker }) => checker === 'evidence')).toMatchObject({
       caveat: 'warning',
-      summary: expect.stringContaining('was started again without them'),
+      summary: expect.stringContaining('was restarted after they had ended'),
     });
     expect(record.verdict).toBe('valid');
   });
@@ -121,7 +121,7 @@ describe('a sequence of faults', () => {
     const kill = 'kill:target=leader,interval=1ms';
     const { record } = await runWith(`${kill},after=calm,until=end,${kill},after=fault`, { rate: 10 });
     expect(record.verdict).toBe('unknown');
-    expect(record.checks.at(-1)?.summary).toContain('kill played only 1 of its 2 steps');
+    expect(record.checks.at(-1)?.summary).toContain('kill ran only 1 of its 2 steps');
   });
 
   it.each([

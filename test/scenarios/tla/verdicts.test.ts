@@ -35,11 +35,11 @@ Returns == []<>(x = 2)\nNodes == Permutations(Node)`;
   });
 
   it.each([
-    ['SPECIFICATION Spec INVARIANT Low CONSTRAINT Above', /cut off every first state/],
+    ['SPECIFICATION Spec INVARIANT Low CONSTRAINT Above', /cut off every initial state/],
     ['SPECIFICATION Spec INVARIANT Low CONSTRAINT Zero', /cut off every step/],
     ['INIT Init NEXT Never INVARIANT Low CHECK_DEADLOCK FALSE', /^No step of Never leaves the first state/],
     ['SPECIFICATION Spec CHECK_DEADLOCK FALSE', /had nothing to check/],
-    ['SPECIFICATION Spec PROPERTY Zero', /only in the first states/],
+    ['SPECIFICATION Spec PROPERTY Zero', /only in the initial states/],
     ['SPECIFICATION Spec PROPERTY Returns SYMMETRY Nodes', /symmetry during liveness checking/],
     ['INIT Init NEXT Draw INVARIANT Low', /only one of the values that `RandomElement\(1..2\)`/],
   ])('is unknown with %j', async (config, summary) => {

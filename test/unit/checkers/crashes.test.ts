@@ -85,7 +85,7 @@ describe('the checker of crashes', () => {
     expect(result).toMatchObject({ verdict: 'valid', facts: { excused: 3 } });
     expect(result.marked).toMatchObject([{ reason: 'bad-disk', nodes: ['n1'], times: 2 }, { reason: 'no-member' }]);
     expect(result.summary).toContain(
-      'Excused: 2 stops or panics on a bad disk, 1 stop or panic of a removed or empty member.',
+      'Not counted as violations: 2 stops or panics on a bad disk, 1 stop or panic of a removed or empty member.',
     );
   });
 

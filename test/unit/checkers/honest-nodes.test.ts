@@ -118,7 +118,7 @@ describe('the status of a node', () => {
 
   it('counts until then', async () => {
     const summary = (await judged([...falls.slice(0, 2), ...betrays(9)]))['reported-status']?.summary;
-    expect(summary).toContain('n1 was judged only until it became a traitor.');
+    expect(summary).toContain('n1 was checked only until it became a traitor.');
     expect(await markAfter([...falls, ...betrays(9)])).toBe('term-fell');
   });
 
@@ -210,7 +210,7 @@ describe('at rest', () => {
     expect(await atRest({ role: 'follower' })).toMatchObject({
       verdict: 'valid',
       caveat: 'not-judged',
-      summary: expect.stringContaining('Lone requests were not tried'),
+      summary: expect.stringContaining('Single requests were not tested'),
     });
     expect(markOf(await atRest({ role: 'candidate' }))).toBe('no-leader');
   });
@@ -301,10 +301,10 @@ describe('the evidence about traitors', () => {
       verdict: 'unknown',
       reason: 'thin-evidence',
       summary:
-        'Inconclusive: there is no evidence about traitors: the twins were not seen to say different things to different nodes.',
+        'Inconclusive: there is no evidence about traitors: the twins were not seen to send different messages to different nodes.',
     });
     expect((await evidenceOf(round(1, { ...TWIN, behaviour: 'amnesia' }, { hits: [] })))?.summary).toContain(
-      'amnesia forgot nothing',
+      'amnesia erased nothing',
     );
   });
 

@@ -175,7 +175,7 @@ describe('reportedStatus', () => {
       return `${caveat}: ${summary.replace("By the nodes' own reports, ", '')}`;
     };
     const twice = (more: Partial<NodeStatus>) => [status(1, 'n1', more), status(2, 'n1', more)];
-    const nothing = 'not-judged: Not judged: the nodes report no terms and no rising commit index.';
+    const nothing = 'not-judged: Not checked: the nodes report no terms and no rising commit index.';
     expect(said(...twice({ role: 'leader' }))).toBe(nothing);
     expect(said(...twice({ commitIndex: 0 }))).toBe(nothing);
     expect(said(...twice({ term: 1 }))).toBe('tick: no term decreased. They report no rising commit index to check.');

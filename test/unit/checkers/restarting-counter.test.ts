@@ -28,7 +28,7 @@ function judge(lines: readonly string[], change = (status: NodeStatus): NodeStat
 }
 
 const NOTE = { verdict: 'valid', caveat: 'warning', summary: expect.stringContaining('restarts with each') };
-const VIOLATION = { verdict: 'invalid', summary: expect.stringMatching(/went back .* by the nodes' status/) };
+const VIOLATION = { verdict: 'invalid', summary: expect.stringMatching(/went back .* according to the nodes' status/) };
 
 const N1 = 'L1:100 L1:110 L1:120  2:5  2:15  2:25  2:35 L3:4 L3:14';
 const N2 = ' 1:100  1:110  1:120 L2:5 L2:15 L2:25 L2:35  3:4  3:14';

@@ -61,7 +61,7 @@ describe.each([
     expect(await broken(steps)).toEqual(['BecomeLeader']);
     const { verdict, summary } = await check([...STARTS, ...steps], changed(3));
     expect(verdict).toBe('valid');
-    expect(summary).toContain('Assay changed the members, so a majority of 3 voters counted as a quorum.');
+    expect(summary).toContain('Assay changed the membership, so a majority of 3 voters counted as a quorum.');
   });
 
   it('still rejects a leader without a majority of the fewest voters', async () => {
@@ -92,7 +92,10 @@ describe.each([
     const steps = [...election('n1', 1, 'n2', 'n3'), ...election('n4', 1, 'n3').slice(0, -1)];
     expect(await broken(steps)).toEqual(['VoteOnce']);
     const excused = await check([...STARTS, ...steps], changed(3, 'n3'));
-    expect(excused).toMatchObject({ verdict: 'valid', summary: expect.stringContaining('Excused: 1 second vote') });
+    expect(excused).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringContaining('Not counted as violations: 1 second vote'),
+    });
   });
 });
 
@@ -106,7 +109,7 @@ describe('a violation of a specification that may not know of a change', () => {
 
   it.each([
     ['nothing', 'n2', 50, 'invalid', 'Broken.'],
-    ['nothing', 'n2', 150, 'unknown', 'The specification has a fixed set of them. That may be why it broke.'],
+    ['nothing', 'n2', 150, 'unknown', 'The specification has a fixed set of members. That may be why it broke.'],
     ['steps', 'n1', 50, 'invalid', 'Broken.'],
     ['steps', 'n1', 250, 'unknown', 'Assay wiped the disk of n1'],
     ['steps', 'n2', 250, 'invalid', 'The specification must have steps for that.'],

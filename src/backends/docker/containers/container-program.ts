@@ -165,7 +165,7 @@ export class ContainerProgram implements RunningProgram {
     const mayBeDying = code === undefined || code === BY_SIGKILL;
     if (mayBeDying && !(await this.insist('run a command', () => this.runTool(':')))) return KILLED;
     if (code !== undefined) return { kind: 'exited', code };
-    throw new AssayError('harness', `The Docker engine tells no exit code of a program in ${machine.server}`);
+    throw new AssayError('harness', `The Docker engine reports no exit code for a program in ${machine.server}`);
   }
 
   private async runTool(script: string): Promise<true | string> {

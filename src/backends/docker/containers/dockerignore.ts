@@ -25,7 +25,11 @@ export class Dockerignore {
       const pattern = posix.normalize(written).replace(/^\/(?=.)|(?<=.)\/$/g, '');
       const expression = written === '' ? undefined : expressionOf(pattern);
       if (expression === undefined) {
-        throw new AssayError('image-build', `${file}:${index + 1}: "${line.trim()}" is no pattern`, 'Correct it.');
+        throw new AssayError(
+          'image-build',
+          `${file}:${index + 1}: "${line.trim()}" is not a valid pattern`,
+          'Correct it.',
+        );
       }
       this.rules.push({ isException, pattern, expression });
     }

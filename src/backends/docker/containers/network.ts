@@ -48,7 +48,7 @@ export async function createNetwork(
       blindTries = holder ? 0 : blindTries + 1;
       const owner = ownerOf(holder?.Labels ?? {});
       if (holder ? !owner || isDead(owner) : blindTries > MOST_BLIND_TRIES) {
-        const what = `the fixed addresses need ${range.Subnet}, which ${holder ? `the network ${holder.Name}` : 'another network'} has`;
+        const what = `the fixed addresses need ${range.Subnet}, which ${holder ? `the network ${holder.Name}` : 'another network'} already uses`;
         throw new AssayError(
           'unsupported',
           what,

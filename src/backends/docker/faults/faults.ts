@@ -77,8 +77,12 @@ export class DockerFaults implements Faults {
     }
     const companion = 'nodes' in fault ? fault.nodes.find((id) => this.options.companions.includes(id)) : undefined;
     if (companion !== undefined && fault.kind !== 'kill' && fault.kind !== 'pause') {
-      const wayOut = 'A companion can be killed, paused or cut off. Or try --backend sim.';
-      throw new AssayError('unsupported', `docker cannot do ${fault.kind} to the companion ${companion}`, wayOut);
+      const wayOut = 'An auxiliary machine can be killed, paused or cut off. Or try --backend sim.';
+      throw new AssayError(
+        'unsupported',
+        `docker cannot do ${fault.kind} to the auxiliary machine ${companion}`,
+        wayOut,
+      );
     }
     const token = Symbol(fault.kind);
     this.inForce.add(token);

@@ -112,7 +112,7 @@ export class Sidecars {
       String(timeoutMs),
       ...peers,
     ]);
-    if (exitCode !== 0) throw new AssayError('harness', `The round-trip probe of ${node} failed: ${output}`);
+    if (exitCode !== 0) throw new AssayError('harness', `The round-trip measurement of ${node} failed: ${output}`);
     return roundTripsSchema.parse(JSON.parse(output));
   }
 

@@ -122,7 +122,7 @@ export class Input {
     const { byPause, bySlowness } = this.lost;
     if (byPause + bySlowness === 0) return [];
     const why = bySlowness > 0 ? 'got lines faster than it read them' : 'was paused while many lines came';
-    const text = `${this.node} ${why}. The harness keeps ${formatSize(this.limits.input)} for all nodes, and dropped ${count(byPause + bySlowness, 'line')}`;
+    const text = `${this.node} ${why}. Assay buffers at most ${formatSize(this.limits.input)} for all nodes, and dropped ${count(byPause + bySlowness, 'line')}`;
     return [{ kind: 'overflow', isDoubt: bySlowness > 0, text }];
   }
 

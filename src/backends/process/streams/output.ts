@@ -82,9 +82,7 @@ export class Output {
     if (endedByItself && !this.isAbandoned) this.splitter.finish();
     const { count, beginning } = this.splitter.tooLong;
     if (count === 0) return this.flood.findings();
-    const text =
-      `${this.node} wrote ${count === 1 ? 'a line' : `${count} lines`} of more than ${formatSize(this.ports.limits.line)}, ` +
-      `which the harness dropped. It begins with ${JSON.stringify(beginning)}`;
+    const text = `${this.node} wrote ${count === 1 ? 'a line' : `${count} lines`} of more than ${formatSize(this.ports.limits.line)}, which Assay dropped. It begins with ${JSON.stringify(beginning)}`;
     return [{ kind: 'long-line', isDoubt: true, text }, ...this.flood.findings()];
   }
 

@@ -106,7 +106,7 @@ export class SimFaults implements Faults {
         if (fault.behaviour === 'amnesia') return forgetLater(machines, fault.nodes);
         throw new AssayError(
           'unsupported',
-          `only Assay's own nodes have a script for ${fault.behaviour}`,
+          `only Assay's own nodes support the behaviour ${fault.behaviour}`,
           `Use one of: ${COPIES.join(', ')}.`,
         );
       case 'cut':

@@ -82,7 +82,7 @@ export class LoneRequests {
 
   get warning(): string | undefined {
     if (this.silent.size === 0) return undefined;
-    return `${enumerated([...this.silent])} did not answer a lone client, but the other nodes served it`;
+    return `${enumerated([...this.silent])} did not answer a single client, but the other nodes served it`;
   }
 
   private observeLost({ node, request, isToMany }: Extract<RestEvent, { kind: 'lost' }>): void {
@@ -117,7 +117,7 @@ export class LoneRequests {
     if (exam === 'operations' && leader !== undefined && statuses.of(leader).term !== term) {
       return {
         rule: 'needless-election',
-        said: `${leader} was deposed while one client asked for one thing after the other`,
+        said: `${leader} was deposed while a single client sent one request at a time`,
       };
     }
     const isWrong = (named: NodeId | undefined) =>
@@ -130,7 +130,7 @@ export class LoneRequests {
 
   /** The sentence for a passed check: "It answered lone requests at the first try …". */
   get held(): string {
-    return `It answered lone requests at the first try (${count(this.passed.size, 'test')}: ${[...this.passed].join(', ')}).`;
+    return `The cluster answered single requests at the first attempt (${count(this.passed.size, 'test')}: ${[...this.passed].join(', ')}).`;
   }
 }
 

@@ -16,7 +16,7 @@ export const RESTED_MS = 'restedMs';
 /** The checks whose violations mean that the cluster was slow, unless the last phase finds that it is stuck. */
 export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', CATCH_UP];
 
-const NO_LONE_REQUESTS = ' Lone requests were not tried, because a traitor need not answer them.';
+const NO_LONE_REQUESTS = ' Single requests were not tested, because a traitor need not answer them.';
 
 /** For a run without a last phase: appends an `at-rest` result that says why it was not judged. */
 export function withoutLastPhase(checks: readonly CheckResult[], reason: string): CheckResult[] {
@@ -29,7 +29,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
     const waitedUs = phase?.end && phase.end.timeUs >= phase.deadlineUs ? phase.end.timeUs - phase.startUs : 0;
     const summary =
       waitedUs > 0
-        ? `Without load, the cluster had neither converged nor stood still after ${formatDuration(waitedUs)}, the limit of the last phase.`
+        ? `Without load, the cluster had neither converged nor stopped making progress after ${formatDuration(waitedUs)}, the limit of the last phase.`
         : "The record of the run's last phase is incomplete, so it does not show whether the cluster converged.";
     const facts = { [RESTED_MS]: msFromUs(waitedUs) };
     return [...checks, { checker: AT_REST, verdict: 'unknown', summary, anomalies: [], facts }];
@@ -39,7 +39,10 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   if (phase.run.wasSlow) {
     const told = checks.find(({ checker, verdict }) => verdict === 'invalid' && SERVICE_CHECKS.includes(checker));
     const revised = checks.map((check) => (check === told ? stuckOrSlow(check, phase, tookUs) : check));
-    return [...revised, restNotJudged('the cluster was only asked for the operations that it had not served', tookUs)];
+    return [
+      ...revised,
+      restNotJudged('the last phase only retried the operations that the cluster had not served', tookUs),
+    ];
   }
   const owner = failure?.weight === 'invalid' ? OWNERS[failure.rule] : undefined;
   if (!failure || owner === undefined) return [...checks, atRest(phase, tookUs)];
@@ -119,10 +122,10 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   const [problem] = loneRequests.problems;
   if (problem && loneRequests.isViolated) {
     const story = loneRequests.problems.map(({ said }, index) => `Try ${index + 1}: ${said}.`);
-    return violated(problem.rule, problem.said, story, ` ${TRIES} tries failed.`);
+    return violated(problem.rule, problem.said, story, ` ${TRIES} attempts failed.`);
   }
   if (problem) {
-    const summary = `Without load, ${problem.said}. It is not known whether that would happen again: there was no further try.`;
+    const summary = `Without load, ${problem.said}. It is not known whether that would happen again: there was no further attempt.`;
     return { ...base, verdict: 'valid', caveat: 'warning', summary };
   }
   const warnings = [

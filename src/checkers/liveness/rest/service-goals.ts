@@ -133,7 +133,7 @@ export function everyKind(
 ): Goal[] {
   return [...kinds].flatMap(([f, { tries, failed, served }]): Goal[] => {
     if (served || !failed) return [];
-    const never = `no ${f} ever succeeded: ${count(tries, 'try', 'tries')} failed`;
+    const never = `no ${f} ever succeeded: ${count(tries, 'attempt')} failed`;
     const operations = knowsOperations ? sureToSucceed(failed.operation, kinds) : undefined;
     if (!operations) {
       const lack = { rule: NEVER_SUCCEEDED, weight: 'warning', said: `${never} (${failed.error})` } as const;
@@ -147,7 +147,7 @@ export function everyKind(
       lack({ sinceUs, untilUs, refusals, error }) {
         const isRefused = refusals >= REFUSED.times && untilUs - sinceUs >= REFUSED.elections * electionUs;
         if (!isRefused && !patience(sinceUs, untilUs)) return undefined;
-        const alone = `and for ${formatDuration(untilUs - sinceUs)} so did a lone client's ${f}${ofValue}`;
+        const alone = `and a single client's ${f}${ofValue} also failed for ${formatDuration(untilUs - sinceUs)}`;
         return { rule: NEVER_SUCCEEDED, weight: 'invalid', said: `${never} under load, ${alone} (${error})` };
       },
     });

@@ -8,7 +8,7 @@ import type { Scan } from '../log/key-accesses.js';
 import { INITIAL, NOBODY, SEVERAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
 import { found, TransactionNames } from '../stories/transaction-names.js';
 
-const FROM_ZERO = ' (if keys initially hold 0, give `assay check` --initial 0)';
+const FROM_ZERO = ' (if keys initially hold 0, pass --initial 0 to `assay check`)';
 
 /** Finds the anomalies of registers that a single read proves, without a dependency cycle. */
 export function findRegisterAnomalies(scan: Scan, findings: Findings): void {

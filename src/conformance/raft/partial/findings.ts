@@ -110,7 +110,7 @@ export class Findings {
       known.times++;
       return;
     }
-    const otherwise = allowed === undefined ? '' : `; allowed otherwise: ${allowed}`;
+    const otherwise = allowed === undefined ? '' : `; otherwise the specification allows: ${allowed}`;
     const first = `${node.id} ${did} (${file}, line ${line}), which ${by} would explain${otherwise}`;
     this.excuses.set(rule, { times: 1, first, needs });
   }

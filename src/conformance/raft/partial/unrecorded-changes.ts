@@ -68,8 +68,8 @@ export function allowancesInWords(facts: CheckResult['facts']): string[] {
     Number(facts[fact] ?? 0),
   );
   return [
-    voters > 0 && `Assay changed the members, so a majority of ${count(voters, 'voter')} counted as a quorum.`,
+    voters > 0 && `Assay changed the membership, so a majority of ${count(voters, 'voter')} counted as a quorum.`,
     starts > 0 && `Assay wiped disks, so ${count(starts, 'start')} could not be compared with the state before.`,
-    votes > 0 && `Excused: ${count(votes, 'second vote')} in one term, by a node that Assay wiped.`,
+    votes > 0 && `Not counted as violations: ${count(votes, 'second vote')} in one term, by a node that Assay wiped.`,
   ].filter((sentence) => sentence !== false);
 }

@@ -4,7 +4,7 @@ import { BRIEF, HASTY, SHORT } from './triggers.js';
 export const CHECKPOINTS: readonly PatchedMutant[] = [
   {
     name: 'pbft-ckpt-unstable-not-retransmitted',
-    summary: 'a CHECKPOINT is sent again only once it is stable: if too many are lost, the log fills up for ever',
+    summary: 'a CHECKPOINT is sent again only once it is stable: if too many are lost, the log fills up forever',
     origin: "Castro's thesis, on the retransmission of messages",
     patch: `
 --- src/consensus/pbft/retransmission.ts
@@ -125,7 +125,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
   {
     name: 'pbft-ckpt-proof-not-relayed',
     summary:
-      'replicas resend only their own CHECKPOINTs: if a traitor withholds its one, a replica that lags never fetches the state',
+      'replicas resend only their own CHECKPOINTs: if a traitor withholds its CHECKPOINT, a replica that lags never fetches the state',
     origin: 'an earlier version of this reference PBFT',
     patch: `
 --- src/consensus/pbft/retransmission.ts

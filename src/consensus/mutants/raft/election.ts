@@ -357,7 +357,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'elect-check-quorum-any-follower',
     summary:
-      'a leader stays as long as one follower answers: those that still hear it then keep a majority from electing another',
+      'a leader stays as long as one follower answers: the followers that still hear the leader then keep a majority from electing a new one',
     origin: 'Raft thesis §6.2; decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission',
     patch: `
 --- src/consensus/raft/replication.ts

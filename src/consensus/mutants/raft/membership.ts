@@ -402,7 +402,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'member-joint-left-only-by-its-author',
     summary:
-      'only the leader that appended a joint configuration leaves it: after a change of leader, the members never change again',
+      'only the leader that appended a joint configuration leaves it: after a leader change, the members never change again',
     origin: 'Raft thesis §4.3',
     patch: `
 --- src/consensus/raft/membership.ts
@@ -455,7 +455,8 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       options: { ...FAST, snapshotEntries: 1, trailingEntries: 0 },
       noticedBy: 'trace',
       steps: {
-        blind: 'in the specification, the configuration follows from the log; the rule `ConfigurationInUse` compares',
+        blind:
+          'in the specification, the configuration follows from the log; the rule `ConfigurationInUse` compares it with the configuration that the node uses',
       },
     },
   },

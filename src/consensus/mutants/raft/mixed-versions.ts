@@ -4,7 +4,7 @@ export const MIXED_VERSIONS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'upgrade-rejection-counted',
     summary:
-      'a leader takes rejections without a hint, which only nodes of the first message version send, for acknowledgements: the new version runs well alone and loses writes beside the old one',
+      'a leader mistakes rejections without a hint for acknowledgements; only nodes of the first message version send those, so writes are lost only in a cluster of mixed versions',
     origin: 'analog: redpanda-data/redpanda issue #5506',
     patch: `
 --- src/consensus/raft/replication.ts

@@ -151,7 +151,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'storage-wal-resurrects-truncated',
-    summary: 'after a restart, entries that had been cut off are back behind those that replaced them',
+    summary: 'after a restart, truncated entries reappear after the entries that replaced them',
     origin: 'analog: etcd-io/etcd issue #22442',
     patch: `
 --- src/consensus/raft/raft.ts

@@ -228,7 +228,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'snap-compacts-during-transfer',
     summary:
-      'a leader drops the entries that follow a snapshot while it sends it: a learner needs one after the other, and is never promoted',
+      'a leader drops the entries that follow a snapshot while it sends it: a learner needs one snapshot after another, and is never promoted',
     origin: "Assay's own reference Raft",
     patch: `
 --- src/consensus/raft/compaction.ts
@@ -247,7 +247,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
       load: { timeLimitMs: 2500, rate: 60, recoveryMs: 3000 },
       noticedBy: 'membership',
       notYet:
-        'the run is only unknown, with a node that did not come back: a learner that makes progress excuses its leader',
+        'the verdict is only unknown, because a node did not come back: an unfinished membership change is not a violation while the learner makes progress',
       steps: { blind: 'the specification lets a node compact its log at any time' },
     },
   },

@@ -29,7 +29,9 @@ export function ignoredByzantine(system: System): string[] {
   const promisesNothing = typeof system.byzantine === 'function' && !given;
   const isSimilar = resemblesTolerance(given) || (isObject(given) && 'quorum' in given);
   return promisesNothing || isSimilar || given === true || typeof given === 'number'
-    ? ['Assay ignores `byzantine`. To promise it, write `byzantine: { traitors: 1, quorum: 3 }` in `promises`.']
+    ? [
+        'Assay ignores `byzantine`. To declare Byzantine fault tolerance, write `byzantine: { traitors: 1, quorum: 3 }` in `promises`.',
+      ]
     : [];
 }
 

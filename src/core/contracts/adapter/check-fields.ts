@@ -44,7 +44,7 @@ export function checkFields(written: Written, fields: Fields, place: Place, requ
   }
   for (const name of required.filter((each) => absent.includes(each))) {
     const near = unknown.find((each) => distance(each.toLowerCase(), name.toLowerCase()) <= name.length / 2);
-    const wayOut = near ? `Did you mean it with \`${near}\`?` : `Add it: ${fields[name]?.is}.`;
+    const wayOut = near ? `Is \`${near}\` a misspelling of it?` : `Add it: ${fields[name]?.is}.`;
     throw place.error(`has no ${place.name(name)}`, wayOut);
   }
   for (const [name, field] of Object.entries(fields)) checkField(written[name], name, field, place);

@@ -16,7 +16,8 @@ const WRITTEN = Symbol.for('assay: client program');
 export function completeClient(system: Record<string, unknown>, place: Place): void {
   const { client } = system;
   if (isObject(client)) {
-    if ('invoke' in client) throw place.error('has one client as `client`', 'Write a function that returns a new one.');
+    if ('invoke' in client)
+      throw place.error('has a client object as `client`', 'Write a function that returns a new client.');
     checkFields(client, CLIENT_PROGRAM_FIELDS, place.in('client'));
     const stranger = Object.keys(client).find((name) => !Object.hasOwn(CLIENT_PROGRAM_FIELDS, name));
     if (stranger) {
@@ -40,7 +41,10 @@ export function clientMachineOf({ name, programOfClient }: System, options: unkn
   const files = { program: chosen(programOfClient.program) ?? undefined, image: chosen(programOfClient.image) };
   checkFields(files, CLIENT_PROGRAM_FIELDS, place);
   if (isAbsent(files.program) && isAbsent(files.image))
-    throw place.error('has no `client.program` or `client.image` with these options', 'Let one of them return one.');
+    throw place.error(
+      'has no `client.program` or `client.image` with these options',
+      'Make one of the two fields return a value for these options.',
+    );
   const given = programOfClient.command ?? usualCommand(files, place);
   const command = completeCommand(typeof given === 'function' ? (given as CommandOf) : () => given, files, place);
   // The run limits the rate of operations, so the machine need not be slow.
@@ -49,6 +53,10 @@ export function clientMachineOf({ name, programOfClient }: System, options: unkn
 
 function clientOf(context: ClientContext<unknown>): ReturnType<System['client']> {
   if (context.inProgram) return context.inProgram(context);
-  const wayOut = 'Take it as it is: `client: other.client`.';
-  throw new AssayError('plugin', 'an adapter calls a `client` that is a program from a function of its own', wayOut);
+  const wayOut = 'Reuse the client without wrapping it: `client: other.client`.';
+  throw new AssayError(
+    'plugin',
+    'an adapter wraps a `client` that is a program in a function, which is not supported',
+    wayOut,
+  );
 }

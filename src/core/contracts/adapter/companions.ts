@@ -30,8 +30,8 @@ export function companionsOf(system: System, options: unknown): Companions {
   const { guest, image } = nodeTraitsOf(withOptions(system, options));
   const server = guest ?? image;
   if (!server && system.programOfClient)
-    throw place.error('has a program as `client`, but its nodes are no servers', 'Write `client` as a function.');
-  if (!server) throw place.error('has `companions`, but its nodes are no servers', 'Leave `companions` out.');
+    throw place.error('has a program as `client`, but its nodes are not servers', 'Write `client` as a function.');
+  if (!server) throw place.error('has `companions`, but its nodes are not servers', 'Leave `companions` out.');
   const owners = new Map(
     Object.entries(server.perNode ?? {}).flatMap(([id, own]) => (own?.hostNames ?? []).map((name) => [name, id])),
   );
@@ -41,7 +41,8 @@ export function companionsOf(system: System, options: unknown): Companions {
       const companion = completeCompanion(id, given, place);
       for (const name of new Set([id, ...(companion.hostNames ?? [])])) {
         const owner = TAKEN.test(name) ? 'Assay' : owners.get(name);
-        if (owner) throw place.error(`gives a companion the name ${name}, which ${owner} uses`, 'Choose another.');
+        if (owner)
+          throw place.error(`gives an auxiliary machine the name ${name}, which ${owner} uses`, 'Choose another.');
         owners.set(name, id);
       }
       return [id, companion];
@@ -64,7 +65,7 @@ export function ignoredCompanions(system: System): string[] {
   const { values, isComplete } = defaultOptionsOf(system.options);
   const written = isComplete ? writtenFor(system, values) : undefined;
   const isDoubtful = isObject(written) && Object.values(written).some(isObject) && !namesMachines(written);
-  return isDoubtful ? ['Assay ignores `companions`, because none has a `program` or an `image`.'] : [];
+  return isDoubtful ? ['Assay ignores `companions`, because no entry has a `program` or an `image`.'] : [];
 }
 
 function writtenFor(system: System, options: unknown): unknown {
@@ -93,7 +94,10 @@ function hasFiles(given: unknown): boolean {
 
 function completeCompanion(id: MachineId, given: unknown, outer: Place): Companions[MachineId] {
   if (!NAME.test(id)) {
-    throw outer.error(`has a companion "${id}"`, 'Name it like a host: with letters, digits, dots and hyphens.');
+    throw outer.error(
+      `has an auxiliary machine with the invalid name "${id}"`,
+      'Name it like a host: with letters, digits, dots and hyphens.',
+    );
   }
   const place = outer.in(id);
   if (isObject(given)) checkFields(given, COMPANION_FIELDS, place);

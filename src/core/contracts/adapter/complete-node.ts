@@ -101,8 +101,8 @@ export function completeCommand(given: CommandOf, node: Written, place: Place): 
 function wordsOf(line: unknown, place: Place): NodeCommand['command'] {
   if (Array.isArray(line)) return line.map(String);
   if (/['"`$|&;<>\\]/.test(String(line))) {
-    const wayOut = "No shell reads it. Give a list of words, such as ['sh', '-c', '…'].";
-    throw place.error(`has quotes or a shell's signs in the command ${line}`, wayOut);
+    const wayOut = "The command does not run in a shell. Write a list of arguments, such as ['sh', '-c', '…'].";
+    throw place.error(`has quotes or shell syntax in the command ${line}`, wayOut);
   }
   return String(line).match(/\S+/g) ?? [];
 }

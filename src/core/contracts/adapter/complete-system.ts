@@ -68,7 +68,7 @@ export function completeSystem(definition: object): System {
     },
   });
   if (system.node === undefined) {
-    throw place.error('has no `node` with the default options', 'Give the options that it needs a default.');
+    throw place.error('has no `node` with the default options', 'Add defaults to the options that `node` needs.');
   }
   withDefault(system, 'offers', []);
   if (lacksClient) Object.assign(system, { client: noClient, lacksClient });
@@ -114,11 +114,11 @@ function requireConsistent(system: System, place: Place): void {
   const { guest, image } = nodeTraitsOf(system);
   const hook = (['setUp', 'afterStart'] as const).find((name) => system[name]);
   if (hook && !guest && !image) {
-    throw place.error(`has \`${hook}\`, but its nodes are no servers`, 'Let the nodes prepare themselves.');
+    throw place.error(`has \`${hook}\`, but its nodes are not servers`, 'Let the nodes prepare themselves.');
   }
   const asker = (['transferLeadership', 'changeMembership'] as const).find((name) => system[name]);
   if (asker && system.lacksStatus) {
-    throw place.error(`has \`${asker}\`, but no \`status\``, 'Add it: Assay must find the leader to ask it.');
+    throw place.error(`has \`${asker}\`, but no \`status\``, 'Add `status`: Assay needs it to find the leader.');
   }
   requireVariedOptions(system, place);
 }

@@ -49,7 +49,7 @@ const TEXT: Field = { schema: z.string().min(1), is: 'a text' };
 const FLAG: Field = { schema: z.boolean(), is: 'true or false' };
 const OBJECT: Field = { schema: anyObject, is: 'an object' };
 const LIST: Field = { schema: z.array(z.unknown()), is: 'a list' };
-const TEXTS: Field = { schema: texts, is: 'a list of texts' };
+const TEXTS: Field = { schema: texts, is: 'a list of strings' };
 const FILE: Field = { schema: z.union([z.string(), z.instanceof(URL)]), is: 'a path or a file URL' };
 const AMOUNT: Field = { schema: z.union([z.number().nonnegative(), z.literal(Infinity)]), is: 'a number' };
 const SIZE: Field = { schema: z.union([z.int().min(1), z.literal(Infinity)]), is: 'a number of nodes' };
@@ -91,10 +91,10 @@ export const GROUPS = {
     mostNodes: value(SIZE),
     varies: value({ schema: z.union([z.boolean(), texts]), is: 'true, false or a list of options' }),
     unfit: called(OBJECT),
-    intolerable: called({ schema: z.union([faults, z.literal('any')]), is: "a list of kinds of faults, or 'any'" }),
+    intolerable: called({ schema: z.union([faults, z.literal('any')]), is: "a list of fault kinds, or 'any'" }),
     mayFailUnder: called({
       schema: z.union([faults, anyObject]),
-      is: 'a list of kinds of faults',
+      is: 'a list of fault kinds',
       fields: each(FAULT_KINDS, { schema: z.union([z.string(), anyObject]), is: 'a reason' }),
     }),
     leastThroughput: called(AMOUNT),

@@ -263,7 +263,7 @@ export function ofOtherProtocol(file: string, line: number, protocol: string, sp
   const flag = protocol === 'raft' || protocol === 'pbft' ? '--spec' : '--system';
   return new AssayError(
     'bad-file',
-    `${file}, line ${line} is a step of ${protocol}, so the specification of ${spec} cannot judge the trace`,
+    `${file}, line ${line} is a step of ${protocol}, so the specification of ${spec} cannot check the trace`,
     `Check it with ${flag} ${protocol}.`,
   );
 }

@@ -60,7 +60,7 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
         configuration: snapshotConfiguration,
         joinedIndex: index
           .optional()
-          .describe('the node lost its disk while it was no member, and was added again at or before this entry'),
+          .describe('the node lost its disk while it was not a member, and was added again at or before this entry'),
       },
     ),
     UpdateTerm: step('UpdateTerm', 'The node enters a later term because a message mentions it.', { term }),
@@ -263,7 +263,7 @@ const stateSchema = z
       .array(z.array(node).readonly())
       .readonly()
       .optional()
-      .describe('the voting nodes: one list, two during a change of membership, or none while they are unknown'),
+      .describe('the voting nodes: one list, two during a membership change, or none while they are unknown'),
   })
   .describe('The state of a node between two steps: any of its variables.');
 

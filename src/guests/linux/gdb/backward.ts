@@ -30,7 +30,7 @@ export class Backward {
       return this.stay('Set a breakpoint or a watchpoint to go back to.');
     const ofWay = legsTo(from).map(({ move }) => ({ watchpoints: move.kind === 'watchpoint' ? move.touched : [] }));
     if (joined(traps, ...ofWay).watchpoints.length > MOST_WATCHPOINTS)
-      return this.stay('Assay needs a watchpoint to find this place again. Watch at most 8 bytes for now.');
+      return this.stay('Assay needs a watchpoint to find this position again. Watch at most 8 bytes for now.');
     const key = JSON.stringify(traps);
     if (this.known?.key !== key || this.known.at !== from || this.known.hits.length === 0) {
       const hits: Hit[] = [];

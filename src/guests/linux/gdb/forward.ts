@@ -54,7 +54,7 @@ export function* forward(trip: Trip, wishes: Wishes): Journey<Halt> {
     const news = yield* driver.go({ traps: wishes.traps, stepped, slice, dropsSignal });
     if (news.kind === 'over') return 'over';
     if (news.kind === 'down') {
-      trip.say(`${node} ${news.how} at ${trip.time()}. If it starts again, your breakpoints go with it.`);
+      trip.say(`${node} ${news.how} at ${trip.time()}. If it starts again, your breakpoints stay in effect.`);
       isStepLost ||= stepped !== undefined;
       stepped = undefined;
     } else if (news.kind === 'up') {

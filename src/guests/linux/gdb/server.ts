@@ -119,7 +119,8 @@ export class GdbServer {
     const due = driver.signal && gdbSignal(driver.signal);
     const isChanged = this.change !== undefined;
     const isRefused = signal === SIGNAL.none ? !isChanged && halt !== 'over' && halt.signal === due : true;
-    if (signal !== due && isRefused) trip.say(`${trip.node} gets the signals of the run, and no others.`);
+    if (signal !== due && isRefused)
+      trip.say(`${trip.node} receives only the signals of the replayed run, so gdb cannot send it a signal.`);
     return forward(trip, { ...resumption, traps: this.traps.all, passed, isChanged });
   }
 
@@ -130,7 +131,7 @@ export class GdbServer {
     const thread = change ? (from.move?.thread ?? 0) : this.views.threadFor('c');
     const halt = yield* packet === 'bc' ? backward.toHit(from, traps) : backward.oneStep(from, thread, traps);
     if (change && change.replay !== driver.replays) {
-      trip.say(`Assay has gone back from your change at ${change.time}, and the replay is exact again.`);
+      trip.say(`Assay has undone your change at ${change.time}, and the replay is exact again.`);
       this.change = undefined;
     }
     return halt;

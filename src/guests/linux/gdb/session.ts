@@ -112,7 +112,9 @@ export class GdbSession {
       const lines = [...commands, ...files, attach].map((line) => `  ${line}`);
       const json = launchJson({ node, address: connection.address, program: onMachine, symbols, commands });
       note(`For VS Code with its C/C++ extension, save this as .vscode/launch.json:\n${json}`);
-      note([`${node} waits at ${connection.address}. In gdb, or as your editor's commands:`, ...lines].join('\n'));
+      note(
+        [`${node} waits at ${connection.address}. Run these commands in gdb or in your editor:`, ...lines].join('\n'),
+      );
     } else {
       const first = commands.flatMap((command) => ['-iex', command]);
       const files = symbols ? ['-e', onMachine, '-s', symbols] : [onMachine];

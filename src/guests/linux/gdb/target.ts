@@ -52,8 +52,12 @@ export function chooseTarget(inspector: Inspector, { node, name, thread }: Choic
   const code = inspector.mappings(id).filter(({ rights }) => rights.includes('x'));
   const onMachine = code.find(({ path }) => path === program)?.onMachine;
   if (onMachine === undefined) {
-    const message = `gdb cannot read ${program}, which lies on the own disk of ${node}`;
-    throw new AssayError('unsupported', message, 'Start the program where it lies on this machine, without a copy.');
+    const message = `gdb cannot read ${program}, which is on the simulated disk of ${node}`;
+    throw new AssayError(
+      'unsupported',
+      message,
+      'Start the program from its path on this machine, instead of copying it to the node.',
+    );
   }
   // gdb reads the libraries through Assay, unless this machine has them in the same places, which is faster.
   const isAsHere = (each: Mapping): boolean =>

@@ -63,7 +63,9 @@ function trapsFor({ driver }: Trip, { kind, thread, address, touched }: Move): P
 export function* giveUp(trip: Trip): Journey<Halt> {
   const isInterrupted = trip.isInterrupted();
   const halt = yield* haltSoon(trip.driver, isInterrupted ? HALT.interrupt : HALT.plain);
-  const why = isInterrupted ? 'Going back means replaying' : 'The replay has taken another course';
-  trip.say(`${why}, and ${trip.node} now stands at ${trip.time()}.`);
+  const why = isInterrupted
+    ? 'Going back replays the run. You interrupted that replay'
+    : 'The replay has produced different events';
+  trip.say(`${why}, and ${trip.node} is now stopped at ${trip.time()}.`);
   return halt;
 }

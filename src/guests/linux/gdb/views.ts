@@ -106,8 +106,8 @@ export class Views {
 
   private monitor(command: string): string {
     const { trip } = this;
-    if (command.trim() !== 'time') return '`monitor time` tells the time of the run.\n';
-    return `${trip.node} stands at ${trip.time()}.\n`;
+    if (command.trim() !== 'time') return '`monitor time` prints the time of the run.\n';
+    return `${trip.node} is stopped at ${trip.time()}.\n`;
   }
 }
 

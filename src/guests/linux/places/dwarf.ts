@@ -61,7 +61,10 @@ export interface Dwarf {
 }
 
 const OBSTACLES = {
-  size: { what: 'is larger than 128 MiB', wayOut: "Build it with less: `-g1`, or `debug = 1` in Cargo's profile." },
+  size: {
+    what: 'is larger than 128 MiB',
+    wayOut: "Build it with less debug information: `-g1`, or `debug = 1` in Cargo's profile.",
+  },
   split: {
     what: 'is split',
     wayOut: "Build it without `-gsplit-dwarf`, or without `split-debuginfo` in Cargo's profile.",

@@ -45,7 +45,7 @@ export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): Code |
     isListed: (name) => !UNNAMED.test(name),
     limitsOf(counted) {
       const unknown = unknownVersion(elf, binary);
-      const unseen = `Assay cannot read where ${binary} has inlined functions, so they are unseen. To see them, build it with \`-gcflags=all=-l\`.`;
+      const unseen = `Assay cannot read where ${binary} has inlined functions, so it cannot see them. To see them, build it with \`-gcflags=all=-l\`.`;
       return [
         ...(unknown ? [`${unknown} Its functions may be misread; \`packages: []\` in the adapter ignores them.`] : []),
         ...(counted.some(({ inlined }) => !inlined) ? [unseen] : []),

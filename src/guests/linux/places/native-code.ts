@@ -163,7 +163,7 @@ interface Unseen {
 }
 
 function describeUnseen(binary: string, { obstacle }: Dwarf, { names, flag, isStripped, isPart }: Unseen): string {
-  const unseen = 'inlined functions are unseen: they are not counted, and no fault can wait for them.';
+  const unseen = 'inlined functions are invisible to Assay: they are not counted, and they cannot trigger a fault.';
   if (obstacle) return `The debug information of ${binary} ${obstacle.what}, so ${unseen} ${obstacle.wayOut}`;
   if (isPart) {
     const more = names.length > MOST_EXAMPLES ? ` and ${grouped(names.length - MOST_EXAMPLES)} more` : '';

@@ -147,12 +147,12 @@ function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candi
   for (const [part, library] of parts) if (isOfConsensus(part)) sizes.delete(library);
   const chosen = all.filter(({ origin }) => origin === 'own' || (origin !== 'standard' && !sizes.has(origin.library)));
   if (chosen.length > MOST_FUNCTIONS) {
-    const limit = `${binary} is large, so only functions and source files with names of replication and storage count. The adapter can name \`packages\`.`;
+    const limit = `${binary} is large, so Assay counts only functions and source files whose names suggest replication or storage. To choose others, set \`packages\` in the adapter.`;
     return { chosen: chosen.filter(isCentral), limits: [limit] };
   }
   const largest = [...sizes].sort((left, right) => right[1] - left[1]).slice(0, MOST_LIBRARIES);
   const which = `${sizes.size > MOST_LIBRARIES ? 'such as ' : ''}${largest.map(([name]) => name).join(', ')}`;
-  const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} (${which}); the adapter can name \`packages\`.`;
+  const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} (${which}); to include libraries, set \`packages\` in the adapter.`;
   return { chosen, limits: sizes.size > 0 ? [limit] : [] };
 }
 

@@ -59,5 +59,8 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
   else if (memory.flags & MEMORY_FLAG.shared) refuse('has shared memory for threads', NO_THREADS);
   else if (memory.flags & MEMORY_FLAG.wide) refuse('has 64-bit memory');
   else if (memory.pages * PAGE_BYTES > limits.memoryMiB * 2 ** 20)
-    refuse(`starts with more than the ${limits.memoryMiB} MiB that a guest may have`, 'Make its static data smaller.');
+    refuse(
+      `starts with more than the ${limits.memoryMiB} MiB that a program may have in the simulator`,
+      'Make its static data smaller.',
+    );
 }

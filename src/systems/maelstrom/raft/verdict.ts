@@ -44,14 +44,14 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   if (tally.judged === 0) {
     if (!isAsked && workload !== 'lin-kv' && tally.unreadable === 0) return undefined;
     if (tally.others + tally.unreadable === 0)
-      return notJudged('No messages were judged: the nodes sent each other none of their own.', 'thin-evidence');
+      return notJudged('No messages were checked: the nodes sent each other none of their own.', 'thin-evidence');
     const which = isAsked ? 'the mapping' : "the names of Maelstrom's Raft tutorial";
-    const why = `No messages were judged: none matches ${which}${tally.others > 0 ? ` (${others})` : ''}.`;
+    const why = `No messages were checked: none matches ${which}${tally.others > 0 ? ` (${others})` : ''}.`;
     return notJudged(isAsked ? say(why) : say(why, `${HOW}.`), 'undecided');
   }
   if (translator.others.ofInstance !== undefined) {
     const why = `their field \`${translator.others.ofInstance}\` suggests several instances of Raft, and a trace has only one`;
-    return { ...notJudged(`No messages were judged: ${why}.`, 'undecided'), facts: {} };
+    return { ...notJudged(`No messages were checked: ${why}.`, 'undecided'), facts: {} };
   }
 
   const proven = checked.anomalies.filter((anomaly) => isProven(anomaly, evidence));
@@ -135,7 +135,7 @@ function whyNotInvalid(suspect: readonly Anomaly[], { others }: Translator): str
   const why = suspect.some(({ kind }) => kind === 'VoteOnce')
     ? `The field \`${others.inVotes}\` may mark a pre-vote`
     : 'No safety property is known to be broken';
-  return `${why}; with --mapping tutorial, a broken rule is invalid.`;
+  return `${why}; with --mapping tutorial, any broken rule makes the run invalid.`;
 }
 
 /** Describes the steps that were excused because legal behaviour could explain them. */
@@ -150,11 +150,11 @@ function remarksOf({ tally, translator, file, checked }: Evidence): string[] {
   return [
     tally.unreadable > 0 && `${count(tally.unreadable, 'message')} could not be read, first ${tally.firstUnreadable}.`,
     tally.late > 0 &&
-      `The last ${count(tally.late, 'message')} were not judged: the run has too many terms or entries.`,
+      `The last ${count(tally.late, 'message')} were not checked: the run has too many terms or entries.`,
     hasFindings && shift !== 0 && `Indexes are the nodes' own ${shift > 0 ? 'plus' : 'minus'} ${Math.abs(shift)}.`,
     hasFindings &&
       file.endsAt !== undefined &&
-      `${file.name} ends at line ${grouped(file.endsAt)}; later messages were still judged.`,
+      `${file.name} ends at line ${grouped(file.endsAt)}; later messages were still checked.`,
   ].filter((remark) => remark !== false);
 }
 

@@ -104,7 +104,7 @@ describe('the first starts', () => {
     [{ n1: {}, a: { dependsOn: { n4: 'started' } } }, 'a depends on "n4", which is neither'],
     [{ n1: {}, a: { dependsOn: { n0: 'started' } } }, 'a depends on "n0", which is neither'],
     [{ n1: {}, a: { dependsOn: { n1: 'completed' } } }, 'a waits for the end of n1, which is a server'],
-    [{ n1: {}, a: { dependsOn: { n1: 'healthy' } } }, 'n1 is healthy, which has no `healthCheck`'],
+    [{ n1: {}, a: { dependsOn: { n1: 'healthy' } } }, 'n1 is healthy, but n1 has no `healthCheck`'],
   ])('are refused if no order can work (%#)', async (machines, message) => {
     await expect(starts(machines)).rejects.toMatchObject({ code: 'plugin', message: expect.stringContaining(message) });
   });
@@ -172,7 +172,7 @@ describe('fixed addresses', () => {
 
   it.each([
     ['10.1.2.253', 'is also that of n1'],
-    ['10.2.2.2', 'lies outside 10.1.0.0/16'],
+    ['10.2.2.2', 'is outside 10.1.0.0/16'],
     ['10.1.2.255', 'is reserved'],
   ])('cannot have %s, which %s', (address, why) => {
     expect(() => fixedAddresses(machinesOf({ n1, n2: { address } }), [])).toThrow(why);

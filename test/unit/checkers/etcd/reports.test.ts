@@ -183,7 +183,7 @@ describe('a report', () => {
     );
     expect(operations.caveat).toBe('not-judged');
     expect(operations.summary).toContain(
-      '1 answer had no result that could be judged. Not used from the answers: member-id.',
+      '1 answer had no result that could be checked. Ignored fields of the answers: member-id.',
     );
   });
 

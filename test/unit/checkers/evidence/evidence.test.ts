@@ -35,7 +35,7 @@ it('a fault of a node is not taken for one of a companion', async () => {
 it('operations without a fault in force are not enough evidence', async () => {
   const result = await judge(...START, kill(20, 1, 'inject'), leads(25, 'n2', 2), kill(28, 1, 'heal'), ...work(30));
   expect(result.verdict).toBe('unknown');
-  expect(result.summary).toMatch(/only 0 operations succeeded while a fault was in force/);
+  expect(result.summary).toMatch(/only 0 operations succeeded while a fault was active/);
 });
 
 it('a fault whose probe failed makes the run unknown', async () => {
@@ -54,7 +54,7 @@ it('a heal whose probe failed makes the run unknown', async () => {
   );
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toMatch(
-    /did not confirm that the kill fault of kill at 0\.200 s was healed: n1 still answers/,
+    /could not confirm that the kill fault of kill at 0\.200 s was healed: n1 still answers/,
   );
 });
 
@@ -99,7 +99,7 @@ it('a run in which only a small share of the operations succeeded is unknown', a
     const checker = evidence({ nemeses: [], expectLeaderChange: false, ratePerSecond, dropped: () => dropped });
     return (await checkEvents(run, [checker], 1000))[0];
   };
-  expect((await judgeAt(200, 390))?.summary).toMatch(/too busy for 200 a second, .* --rate 5 /);
+  expect((await judgeAt(200, 390))?.summary).toMatch(/too busy for 200 operations a second\. .* --rate 5 /);
   expect((await judgeAt(200))?.summary).not.toContain('--rate');
   expect(await judgeAt(109)).toMatchObject({ verdict: 'valid' });
   expect(await judgeAt(110)).toMatchObject({

@@ -106,7 +106,7 @@ describe('the checker of logs', () => {
   it('says that it does not judge committed offsets after a poll with an unknown outcome', () => {
     expect(check(...THREE, by(1, { f: 'poll', kind: 'info' }), assign(0, { a: 2 }), ALL)).toMatchObject({
       caveat: 'warning',
-      summary: expect.stringContaining('Not judged: 1 committed offset'),
+      summary: expect.stringContaining('Not checked: 1 committed offset'),
     });
   });
 

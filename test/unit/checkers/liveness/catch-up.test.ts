@@ -41,7 +41,7 @@ it('the run does not wait once the nodes are no longer asked', () => {
 
 it('a node that never reports its commit index is named', () => {
   const { summary } = watch(reports(1, 'n1', 50), reports(1, 'n2', 50), phase(2000, 'final')).conclude();
-  expect(summary).toBe('Not judged: n3 reported no commit index.');
+  expect(summary).toBe('Not checked: n3 reported no commit index.');
 });
 
 it('reaching commit index 0 shows nothing, and a run without faults is not said to have had any', () => {
@@ -76,13 +76,13 @@ const CUT: Fault = { kind: 'cut', links: [{ from: 'n1', to: 'n3' }] };
 
 it.each<[string, RunEvent[]]>([
   ['cut was never healed', [fault(0, 0, 'inject', CUT)]],
-  ['a probe did not confirm the end of cut', [fault(0, 0, 'inject', CUT), fault(1, 1, 'heal', CUT, false)]],
+  ['Assay could not confirm the end of cut', [fault(0, 0, 'inject', CUT), fault(1, 1, 'heal', CUT, false)]],
   ['the leader changed too often', [leads(30_000, 'n2', 9)]],
 ])('nothing is judged if %s', (reason, events) => {
   expect(watch(...STUCK, ...events).conclude()).toMatchObject({
     verdict: 'valid',
     caveat: 'not-judged',
-    summary: `Not judged: ${reason}.`,
+    summary: `Not checked: ${reason}.`,
   });
 });
 
@@ -136,7 +136,7 @@ describe('with traitors', () => {
   it('nothing is judged if more nodes have been traitors than the cluster tolerates', () => {
     expect(judged([50, 50, 50, 7], stays('n1'), stays('n2'))).toMatchObject({
       caveat: 'not-judged',
-      summary: 'Not judged: there were more traitors than the 1 that 4 nodes tolerate.',
+      summary: 'Not checked: there were more traitors than the 1 that 4 nodes tolerate.',
     });
   });
 });

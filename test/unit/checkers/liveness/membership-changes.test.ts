@@ -58,13 +58,13 @@ describe('a change of the members that does not finish', () => {
     expect(summary).toBe('n1 did not make n3 a voter again in the next 10.10 s, although it led a healthy cluster.');
     expect(anomalies).toMatchObject([{ kind: 'change-stuck', toUs: 2e6 }]);
     expect(anomalies[0]?.circumstances?.reports).toBe(
-      'The last try ended at 12.100 s (still in the joint configuration).',
+      'The last attempt ended at 12.100 s (still in the joint configuration).',
     );
   });
 
   it('is not judged once there is a traitor', () => {
     const others: RunEvent[] = [{ kind: 'note', timeUs: 0, text: '', traitors: ['n2'] }];
-    expect(judged(12.1, { others }).summary).toBe('Not judged: a traitor may have held up a change.');
+    expect(judged(12.1, { others }).summary).toBe('Not checked: a traitor may have held up a change.');
   });
 
   it('gets more time while the learner may be receiving a snapshot', () => {

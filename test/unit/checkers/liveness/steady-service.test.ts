@@ -52,7 +52,7 @@ it('a leader may be replaced soon after a fault began', async () => {
 
 it('gives a tick only if an outage could have been found, and claims only what it saw', async () => {
   const short = [phase(0, 'load'), leads(100, 'n1', 1), ...served(0, 3000), phase(3000, 'heal')];
-  const summary = expect.stringMatching(/^Outages were not judged: that requires 4.00 s/);
+  const summary = expect.stringMatching(/^Outages were not checked: that requires 4.00 s/);
   expect(await judge(...short)).toMatchObject({ verdict: 'valid', caveat: 'not-judged', summary });
   expect(await judge(...RUN)).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
   const calm = await judge(...RUN, ...served(0, 30_000));
@@ -264,7 +264,7 @@ describe('on a real machine', () => {
 
   it.each([{ toleratedStallMs: 250 }, { operationTimeoutMs: 500 }])('nothing is judged with %o', async (short) => {
     const { summary } = await judgeWith({ ...REAL, ...short }, ...RUN, ...STATUSES, ...OUTAGE, ...CHURN);
-    expect(summary).toMatch(/^Not judged: with such short timeouts/);
+    expect(summary).toMatch(/^Not checked: with such short timeouts/);
   });
 });
 
@@ -280,7 +280,7 @@ it('a sharded system must serve every key, and may change its leaders', async ()
   expect(anomalies.map(({ title }) => title)).toEqual([
     expect.stringContaining('no update of k3 succeeded from 1.000 s'),
   ]);
-  expect((await judgeWith({ sharded: true, operationTimeoutMs: 300 }, ...events)).summary).toMatch(/^Not judged/);
+  expect((await judgeWith({ sharded: true, operationTimeoutMs: 300 }, ...events)).summary).toMatch(/^Not checked/);
   const eachOnce = unserved.map((event, index) => ({ ...event, key: `k${Math.floor(index / 2)}` }));
   expect((await judgeWith({ sharded: true }, ...RUN, ...eachOnce)).verdict).toBe('invalid');
 });

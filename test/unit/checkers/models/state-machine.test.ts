@@ -52,7 +52,7 @@ describe("a user's state machine", () => {
     for (const result of [await after(without, 'full'), await after(STACK, 'FULL')])
       expect(result).toMatchObject({
         caveat: 'warning',
-        summary: expect.stringMatching(/Nothing judged the refusals "full"/i),
+        summary: expect.stringMatching(/Assay did not check the refusals "full"/i),
       });
     expect((await after(without, 'connection refused')).caveat).toBeUndefined();
   });
@@ -88,7 +88,7 @@ describe("a user's state machine", () => {
       '0.000 s to 0.001 s: process 1: push("a,b").',
       '0.002 s to 0.003 s: process 2: pop() = "a", which no order explains.',
       'No order of these operations explains all their results.',
-      'Before 0.003 s, the history of k was linearizable: 1 operation had returned, and k may have been ["a,b"]. There the model gives pop() = "a,b".',
+      'Before 0.003 s, the history of k was linearizable: 1 operation had returned, and k may have been ["a,b"]. In that state, the model returns pop() = "a,b".',
     ]);
   });
 

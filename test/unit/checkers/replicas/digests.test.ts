@@ -52,7 +52,7 @@ describe('the digests of the replicas', () => {
 
   it('are compared across a restart of one node', () => {
     const { summary } = judged([twice(1, 'n1', 'a'), killed(2, 'n1'), twice(3, 'n1', 'b')]).conclude();
-    expect(summary).toContain('n1 had another digest at index 9 after its restart than before');
+    expect(summary).toContain('n1 had a different digest at index 9 after its restart than before');
   });
 
   it('only warn, and want to be asked again, if one may have been read apart from its index', () => {
@@ -71,7 +71,7 @@ describe('the digests of the replicas', () => {
     for (const events of [[twice(1, 'n1', 'a'), scoped], versions]) {
       expect(judged(events).conclude()).toMatchObject({
         caveat: 'not-judged',
-        summary: expect.stringContaining('No states were compared: no two of 2 digests had one index and scope.'),
+        summary: expect.stringContaining('No states were compared: no two of 2 digests had the same index and scope.'),
       });
     }
   });

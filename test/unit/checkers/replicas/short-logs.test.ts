@@ -16,7 +16,7 @@ describe('a node that returns with less', () => {
     expect(judge.conclude()).toMatchObject({
       verdict: 'valid',
       summary: expect.stringContaining(
-        'n2 had reported the commit index 216, and returned with a log that ended at 121',
+        'n2 had reported the commit index 216, and restarted with a log that ended at 121',
       ),
       suspect: { node: 'n2', timeUs: 3e6, lacksEntries: true },
     });
@@ -104,14 +104,14 @@ describe('a node that returns with less', () => {
   it('is not judged by a `lastIndex` that counts the entries since the last snapshot, and says so', () => {
     const events = [log(0.1, 'n1', 50, 50), log(0.2, 'n1', 60, 10), RETURN, BEHIND];
     expect(markAfter(events)).toBe('not-judged');
-    expect(judged(events).conclude().summary).toContain('The logs were not judged');
+    expect(judged(events).conclude().summary).toContain('The logs were not checked');
   });
 
   it('gets a warning for a term that it reported too briefly for a violation', () => {
     const term = (seconds: number, value: number) => status(seconds, 'n2', { role: 'follower', term: value });
     const after = [killed(2, 'n2'), term(3, 4), term(3.2, 4)];
     const judge = judged([term(1.5, 5), ...after]);
-    expect(judge.conclude().summary).toContain('n2 had reported term 5, and returned in term 4');
+    expect(judge.conclude().summary).toContain('n2 had reported term 5, and restarted in term 4');
     expect(judge.returnedWithLess()).toEqual(['n2']);
     expect(markAfter([term(1.95, 5), ...after])).toBe('valid');
   });

@@ -59,7 +59,7 @@ describe('the checker of transactions', () => {
     );
     expect(result.verdict).toBe('valid');
     expect(result.anomalies).toEqual([]);
-    expect(result.summary).toMatch(/Anomalies that it allows: 1 G-single-realtime\.$/);
+    expect(result.summary).toMatch(/Anomalies that this level allows: 1 G-single-realtime\.$/);
   });
 
   it('knows that an aborted transaction has no effect, and that one with an unknown outcome may have', async () => {

@@ -84,7 +84,7 @@ describe('the engine', () => {
     const { verdict, summary } = judge([...ROUND, ...lies], mapping, { inOrder: true, isComplete: true });
     expect([verdict, summary]).toEqual([
       'valid',
-      'All 11 events of 3 nodes are steps of the specification. Not judged: 1 event of traitors.',
+      'All 11 events of 3 nodes are steps of the specification. Not checked: 1 event of traitors.',
     ]);
   });
 

@@ -143,7 +143,7 @@ describe('pbft-steps', () => {
 it('a duty is not reported as a step that the specification refuses', async () => {
   const { summary, anomalies } = await judgeEvents(eventsOf([...BEGINNING, ...proposes(4), next('n2')]));
   expect(summary).toMatch(
-    /^Against the duties of a replica, which are not part of the specification \(AcceptPrePrepare\): n2 did not accept/,
+    /^A replica broke protocol rules that Assay checks in addition to the specification \(AcceptPrePrepare\): n2 did not accept/,
   );
   expect(anomalies[0]?.story.join()).not.toContain('specification');
 });

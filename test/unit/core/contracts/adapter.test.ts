@@ -175,7 +175,11 @@ describe('the groups of an adapter', () => {
     [{ limits: { leastNodes: 3, constructor: 3 } }, 'has `constructor` in `limits`', 'Its fields are'],
     [{ limits: { leaderless: true } }, 'has `leaderless` in `limits`', 'Move it to `observation`.'],
     [{ limit: { leastNodes: 3 } }, 'has a group `limit`', 'The groups are promises, limits,'],
-    [{ leastNodes: 2, limits: { leastNodes: 3 } }, 'has `leastNodes` both in `limits` and outside it', 'Give it once.'],
+    [
+      { leastNodes: 2, limits: { leastNodes: 3 } },
+      'has `leastNodes` both in `limits` and outside it',
+      'Set the field only once.',
+    ],
     [{ leaderles: true }, 'has an unknown field `leaderles`', 'Did you mean `leaderless`?'],
     [{ setup: () => {} }, 'has an unknown field `setup`', 'Did you mean `setUp`?'],
     [{ nodes: 5, defaultNodes: undefined }, 'has an unknown field `nodes`', 'Did you mean `defaultNodes`?'],

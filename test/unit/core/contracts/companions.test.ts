@@ -24,7 +24,7 @@ describe("an adapter's companions", () => {
     [{ n2: { image } }, 'the name n2, which Assay uses'],
     [{ primary: { image } }, 'the name primary, which n1 uses'],
     [{ a: { image }, b: { image, hostNames: ['a'] } }, 'the name a, which a uses'],
-    [{ '../a': { image } }, 'has a companion "../a"'],
+    [{ '../a': { image } }, 'has an auxiliary machine with the invalid name "../a"'],
     [{ a: { image }, b: {} }, 'no `program` or `image` in `companions.b`'],
     [{ a: { image, comand: 'x' } }, 'unknown field `companions.a.comand`'],
     [{ a: { image, callUs: 0 } }, 'has 0 as `companions.a.callUs`'],
@@ -33,7 +33,7 @@ describe("an adapter's companions", () => {
   });
 
   it('need nodes that are servers', () => {
-    expect(() => defineSystem({ ...raft, companions: { a: { image } } })).toThrow('its nodes are no servers');
+    expect(() => defineSystem({ ...raft, companions: { a: { image } } })).toThrow('its nodes are not servers');
   });
 
   it.each([[['n1']], [3], [{ n1: 'n2' }], [(id: string) => [id]]])(
@@ -46,7 +46,7 @@ describe("an adapter's companions", () => {
   );
 
   it.each([
-    [{ a: { imgae: image } }, 'none has a `program` or an `image`'],
+    [{ a: { imgae: image } }, 'no entry has a `program` or an `image`'],
     [(id: string) => id.slice(1), 'fails with the default options'],
   ])('are ignored with a warning if they may be its own: %j', (own, warning) => {
     expect(companionsOf(having(own), {})).toEqual({});

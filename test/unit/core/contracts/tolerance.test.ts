@@ -138,7 +138,9 @@ describe("an adapter's own field", () => {
   );
 
   it('earns a warning if it may be meant as the promise', () => {
-    expect(misplacedFields(having({ byzantine: true }))).toEqual([expect.stringContaining('To promise it')]);
+    expect(misplacedFields(having({ byzantine: true }))).toEqual([
+      expect.stringContaining('To declare Byzantine fault tolerance'),
+    ]);
     const failing = having({ byzantine: (node: string) => node.toUpperCase() });
     expect(misplacedFields(failing)).toEqual([expect.stringContaining('fails with the default options')]);
   });

@@ -74,19 +74,21 @@ describe('operations from an arbitrary', () => {
     [new Date(0), 'an instance of Date as operation.value'],
     [cycle, 'a cycle as operation.value[0]'],
   ])('are refused if JSON would change them (%#)', (value, message) => {
-    expect(() => drawn(putOf(fc.constant(value)), 1)).toThrow(`an arbitrary drew ${message}, which a history`);
+    expect(() => drawn(putOf(fc.constant(value)), 1)).toThrow(
+      `an arbitrary generated ${message}, which a JSON history`,
+    );
   });
 
   it.each([
-    [7, 'drew 7, which is no operation: it needs a text as f'],
+    [7, 'generated 7, which is not an operation: it needs a string as f'],
     [{ f: 'put', item: 1 }, 'a history has no field item'],
-    [{ f: 'put', key: 1 }, 'its key must be a text'],
+    [{ f: 'put', key: 1 }, 'its key must be a string'],
   ])('are refused if they are none: %j', (operation, message) => {
     expect(() => drawn(fc.constant(operation) as never, 1)).toThrow(message);
   });
 
   it('need one arbitrary, not a list', () => {
-    expect(() => drawn([putOf(fc.nat())] as never, 1)).toThrow('is no arbitrary');
+    expect(() => drawn([putOf(fc.nat())] as never, 1)).toThrow('is not a fast-check arbitrary');
   });
 });
 

@@ -28,7 +28,7 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
       one.write(Buffer.from('0\n'));
       expect(await one.result()).toEqual({ kind: 'exited', code: 0, stdout: '0\n', stderr: 'one\n' });
       expect(await start(cluster, 'tools', ['no-such-program']).result()).toMatchObject({ code: 127 });
-      expect(() => start(cluster, 'tool', ['true'])).toThrow('there is no node or companion tool');
+      expect(() => start(cluster, 'tool', ['true'])).toThrow('there is no node or auxiliary machine tool');
       expect(() => start(cluster, 'n1', ['true'])).toThrow('runs in a sandbox');
     }));
 

@@ -129,7 +129,7 @@ describe.skipIf(await lacksSupervisor())(
       await run('cc -g -static -o whole *.c deps/*/*.c && cc -c log.c && cc -g -o part main.c log.o deps/*/*.c');
       expect(seenIn('c/whole')).toEqual({
         names: ['append', 'main', 'note'],
-        said: 'The count leaves out 1 library (draft); the adapter can name `packages`.',
+        said: 'The count leaves out 1 library (draft); to include libraries, set `packages` in the adapter.',
       });
       expect(seenIn('c/part').said).toMatch(/^A part of part has no debug information \(note\), .* with `-g`/);
 

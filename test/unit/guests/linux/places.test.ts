@@ -69,7 +69,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
 
   inTurn(it.skipIf(lacksTool('c++')))('a release of C++ is said to hide its inlined functions', async () => {
     const file = await built('cas', 'c++', '-std=c++17', '-O2', '-pthread', 'races/cas.cc');
-    expect(saidOf(file)).toMatch(/^cas has no debug information, so inlined functions are unseen.* with `-g`/);
+    expect(saidOf(file)).toMatch(/^cas has no debug information, so inlined functions are invisible.* with `-g`/);
   });
 
   inTurn(it.skipIf(lacksTool('c++'))).each(

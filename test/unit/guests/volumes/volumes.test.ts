@@ -268,7 +268,7 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
   restInTurn(it).each<[string, Machines, Record<string, string | string[]>]>([
     ['reader changes /theirs/new in the volume v, which only n1 may change', owned, { reader: 'echo > /theirs/new' }],
     [
-      'n2 changes /v/new in the volume v, which lies on the disk of n1',
+      'n2 changes /v/new in the volume v, which is on the disk of n1',
       { n1: at('/v'), n2: at('/v') },
       { n1: ': > /v/own', n2: ': > /v/new' },
     ],
@@ -285,7 +285,7 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
     ],
     ['n1 the volume v at /dev/shm', { n1: at('/dev/shm') }, {}],
     [
-      'that lies in the shared volume v',
+      'that path is in the shared volume v',
       { ...owned, n1: { volumes: [...at('/v').volumes, { name: 'w', path: '/v/w' }] } },
       {},
     ],

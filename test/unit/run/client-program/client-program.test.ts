@@ -246,7 +246,7 @@ describe("an adapter's `client: { program }`", () => {
     [zookeeper, { program: 'x', comand: 'y' }, 'unknown field `client.comand`'],
     [zookeeper, { program: 'x', env: {} }, 'unknown field `client.env`'],
     [zookeeper, { image: { packages: [] } }, 'has no `client.command`'],
-    [raft, { program: 'x' }, 'its nodes are no servers'],
+    [raft, { program: 'x' }, 'its nodes are not servers'],
   ])('is refused when it loads: case %#', (base, client, message) => {
     expect(() => defineSystem({ ...base, client } as never)).toThrow(message);
   });

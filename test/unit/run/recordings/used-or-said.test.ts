@@ -64,7 +64,7 @@ describe.each([
 
   it('that is missing does not count as a read of nothing', async () => {
     const { verdict, says } = await check([...before, txn('[[:r :x nil]]', 'nil')], { model });
-    expect([verdict, says]).toEqual(['unknown', expect.stringContaining('were not judged')]);
+    expect([verdict, says]).toEqual(['unknown', expect.stringContaining('were not checked')]);
   });
 });
 
@@ -350,7 +350,7 @@ describe('a key about which there is nothing to judge', () => {
     ['bank-totals', keyed(1, ['read', 'nil', '{0 5}']), ['transfer', '{:from 0, :to 1, :amount 1}']],
   ])('is counted, and leaves the verdict of %s to the other keys', async (model, judged, idle) => {
     const { verdict, says } = await check([...judged, ...keyed(2, idle)], { model });
-    expect([verdict, says]).toEqual(['valid', expect.stringContaining('1 key of 2 had nothing to judge: 2.')]);
+    expect([verdict, says]).toEqual(['valid', expect.stringContaining('1 key of 2 had nothing to check: 2.')]);
     expect((await check(keyed(2, idle), { model })).verdict).toBe('unknown');
   });
 

@@ -31,7 +31,7 @@ const IS_ARM64 = process.arch === 'arm64';
 const PARKED: Readonly<Record<Goroutine['status'], Activity>> = {
   waiting: { does: 'waits', urgency: 'idle' },
   leaked: { does: 'waits for ever', urgency: 'idle' },
-  runnable: { does: 'is ready to go on', urgency: 'busy' },
+  runnable: { does: 'is ready to run', urgency: 'busy' },
   running: { does: 'runs', urgency: 'busy' },
 };
 

@@ -38,8 +38,8 @@ export class StackReader {
     const { stacks, notes } = nativeStacks(program, threads);
     if (language === undefined) return { stacks, notes };
     const why = dumpOf(program)
-      ? 'Its own dump would end the replay, so it needs --stacks without --gdb and --exec.'
-      : 'It cannot print those of the program here.';
+      ? "The runtime's own stack dump would end the replay. To get that dump, use --stacks without --gdb and --exec."
+      : "The runtime cannot print your program's frames here.";
     return { stacks, notes: [...notes, `These are the frames of the runtime of ${language}. ${why}`] };
   }
 }

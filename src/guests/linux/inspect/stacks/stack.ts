@@ -50,9 +50,9 @@ export function activityOf({ inspector }: Program, { state, call, descriptor, le
       return { does, urgency: 'current' };
     }
     case 'runnable':
-      return { does: `is ready to go on${inCall}`, urgency: 'busy' };
+      return { does: `is ready to run${inCall}`, urgency: 'busy' };
     case 'held':
-      return { does: 'is held by a fault', urgency: 'busy' };
+      return { does: 'is paused by a fault', urgency: 'busy' };
     case 'syncs':
       return { does: `waits for the disk${inCall}`, urgency: 'busy' };
     case 'waits':

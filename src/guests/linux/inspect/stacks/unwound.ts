@@ -29,7 +29,9 @@ export function nativeStacks(program: Program, threads: readonly Thread[]): Stac
   const notes = [
     ...(gdb === undefined ? [`There is no gdb, ${GUESSED}. Install it (Debian: apt install gdb).`] : []),
     ...(failure === undefined ? [] : [`gdb has failed (${failure}), ${GUESSED}.`]),
-    ...(lacksLines ? [`${program.executable?.path} has no lines. Build it with -g, and do not strip it.`] : []),
+    ...(lacksLines
+      ? [`${program.executable?.path} has no line information. Build it with -g, and do not strip it.`]
+      : []),
   ];
   return { stacks, notes };
 }

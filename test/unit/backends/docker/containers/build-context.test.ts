@@ -42,7 +42,9 @@ describe('the context of a build', () => {
   });
 
   it.each(['[a', '!', 'a\\'])('is refused for the pattern %j', (pattern) => {
-    expect(() => leftOut({ '.dockerignore': `a\n${pattern}` })).toThrow(`.dockerignore:2: "${pattern}" is no pattern`);
+    expect(() => leftOut({ '.dockerignore': `a\n${pattern}` })).toThrow(
+      `.dockerignore:2: "${pattern}" is not a valid pattern`,
+    );
   });
 
   it('keeps links, except those to files outside it', () => {

@@ -82,7 +82,7 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
 const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ...TraceLine[]]>> = {
   'a term that falls': [
     'TermMonotonic',
-    'b was in term 1 (trace.ndjson, line 3), which an unrecorded restart would explain; allowed otherwise: no earlier term than 2',
+    'b was in term 1 (trace.ndjson, line 3), which an unrecorded restart would explain; otherwise the specification allows: no earlier term than 2',
     ...[follower({}), follower({ term: 1 })],
   ],
   'a commit index that falls twice': [

@@ -22,7 +22,7 @@ describe('a broken rule', () => {
       verdict: 'valid',
       caveat: 'warning',
       anomalies: [],
-      summary: `Possible violation of AdvanceCommitIndex: ${step}. No safety property is known to be broken; with --mapping tutorial, a broken rule is invalid.`,
+      summary: `Possible violation of AdvanceCommitIndex: ${step}. No safety property is known to be broken; with --mapping tutorial, any broken rule makes the run invalid.`,
       facts: { 'warning: AdvanceCommitIndex': expect.stringContaining('Allowed by the specification') },
     });
     expect(commitsAlone(new Wire({ mapping: {} })).conclude()).toMatchObject({
@@ -147,7 +147,7 @@ describe('messages that match nothing', () => {
       verdict: 'valid',
       caveat: 'not-judged',
       summary:
-        "No messages were judged: none matches the names of Maelstrom's Raft tutorial (other types: prepare). If the nodes run Raft, name their messages with --mapping FILE.",
+        "No messages were checked: none matches the names of Maelstrom's Raft tutorial (other types: prepare). If the nodes run Raft, name their messages with --mapping FILE.",
     });
     expect(gossip({ workload: 'broadcast' })).toBeUndefined();
   });
@@ -238,7 +238,7 @@ describe('the saved trace', () => {
   nightly(it)('ends after 20,000 terms, and the result says so', () => {
     const wire = new Wire().replicated();
     for (let term = 2; term < 21_000; term++) wire.ask('n2', 'n1', term);
-    expect(wire.conclude()).toMatchObject({ caveat: 'warning', summary: expect.stringContaining('were not judged') });
+    expect(wire.conclude()).toMatchObject({ caveat: 'warning', summary: expect.stringContaining('were not checked') });
   });
 });
 
