@@ -105,7 +105,7 @@ describe('a hunt in real time', () => {
     const { campaign } = await hunted({ runs: 3 }, undefined, pool);
     expect(requests.map(({ alone }) => alone ?? false)).toEqual([false, true, false]);
     expect(requests[1]?.options.seed).toBe(requests[0]?.options.seed);
-    expect(campaign.evidence?.summary).toContain('The runs played 6 schedules');
+    expect(campaign.evidence?.summary).toContain('The runs executed 6 schedules');
   });
 
   const WITHOUT_PRE_VOTE = { mutant: 'elect-no-prevote-partial-partition', preVote: true };

@@ -142,7 +142,7 @@ it('a behaviour that the nodes cannot have is refused before the run, in a nemes
   const refused = [
     [store('byzantine:behaviour=twin+equivocate'), 'Use behaviour=twin or behaviour=amnesia.'],
     [store('byzantine:stay=true,last=silent'), 'Leave out "last".'],
-    [store('none', { schedule }), 'Make it twin or amnesia.'],
+    [store('none', { schedule }), 'Change the behaviour to twin or amnesia.'],
     [ofPbft('byzantine:behaviour=amnesia'), 'Use behaviour=twin.'],
     [ofPbft('byzantine:cut=true'), 'Add the nemesis partition.'],
   ] as const;

@@ -64,7 +64,7 @@ describe('the runs of a hunt', () => {
     const { record } = await hunted({}, { pool, budgetMs: 30_000, runs: 50, nowMs: () => nowMs });
     expect(record).toMatchObject({
       verdict: 'unknown',
-      evidence: { wayOut: expect.stringMatching(/--budget \dm would do/) },
+      evidence: { wayOut: expect.stringMatching(/--budget \dm should be enough/) },
     });
     expect((await hunted({}, { pool, runs: 1 })).record.verdict).toBe('valid');
   });
