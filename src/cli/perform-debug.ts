@@ -12,7 +12,7 @@ import { replayTo } from '../run/debug/watched-replay.js';
 import { systemWords } from '../run/record/replay-command.js';
 import type { Debugged } from './load-replay.js';
 import { describeStop } from './output/print-stop.js';
-import { progressView } from './output/progress.js';
+import { isLive, PLAIN_LINE_MS, progressView } from './output/progress.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
@@ -59,6 +59,7 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
   // No heartbeat, and no handler of Ctrl-C: a look may give the terminal to a debugger or a shell.
   const view = progressView(process.stderr, { nowMs: () => performance.now() });
   const startedMs = performance.now();
+  const quietMs = isLive(process.stderr) ? QUIET_MS : PLAIN_LINE_MS;
   let hasStopped = false;
   const announce: Look = {
     onStart: (replay) => void (node !== undefined && replay.node(originalOf(node), '--node')),
@@ -82,7 +83,7 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
       catalogue,
       perform: examination && (await import('../run/doctor/examine-adapter.js')).repeatExamination,
       limits: { repeats: (found?.outcome.record ?? same)?.cutOff },
-      onProgress: (progress) => void (hasStopped || performance.now() - startedMs < QUIET_MS || view.update(progress)),
+      onProgress: (progress) => void (hasStopped || performance.now() - startedMs < quietMs || view.update(progress)),
     });
   } finally {
     if (!hasStopped) view.clear();

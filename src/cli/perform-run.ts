@@ -35,7 +35,7 @@ export async function showRun(
       signal,
       onProgress: (progress) => {
         // Announce the run only at its first progress report, so that nothing is announced if its options are rejected.
-        if (!announced) session.note(announcement(options, progress.nemeses));
+        if (!announced) session.noteBesideProgress(announcement(options, progress.nemeses));
         announced = true;
         view.update(progress);
       },

@@ -3,10 +3,12 @@ import { Command, CommanderError } from 'commander';
 import { NeedsContainer } from '../backends/needs-container.js';
 import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../core/kernel/errors.js';
+import { watchBuilds } from '../core/modules/builds.js';
 import { assayVersion } from '../run/record/versions.js';
 import { COMMANDS } from './command-list.js';
 import { EXIT, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
+import { layOutHelp } from './help-layout.js';
 import { nodeShortcoming } from './required-node.js';
 import { Session } from './session.js';
 
@@ -40,6 +42,9 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
   });
   const words = withHelpAsFlag(args);
   let program: Command | undefined;
+  const stopWatching = watchBuilds(({ doing }) =>
+    session.noteOnce(`${doing.replace(/^./, (first) => first.toUpperCase())}. Later commands reuse the result.`),
+  );
   try {
     // Check Node's version before a command is loaded, because an old Node lacks functions that the commands import.
     // `doctor` is exempt: it reports the version itself.
@@ -58,6 +63,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
   }
   // Let a failed write of the last output be reported.
   await setImmediate();
+  stopWatching();
   return session.hasLostOutput && session.exitCode !== EXIT.invalid ? EXIT.harnessFailure : session.exitCode;
 }
 
@@ -79,6 +85,7 @@ async function buildProgram(words: readonly string[], session: Session): Promise
     else program.command(name);
     program.commands.at(-1)?.description(description).summary(summary).helpGroup(group);
   }
+  for (const command of program.commands) layOutHelp(command);
   // Configure the help last, so that the commands do not inherit the setting.
   return program.configureHelp({ subcommandTerm: (command) => command.name() });
 }

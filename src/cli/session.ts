@@ -23,6 +23,8 @@ export class Session {
   private readonly noted = new Set<string>();
   /** Whether anything has been printed to stderr. */
   hasNoted = false;
+  /** When an earlier step of the command last wrote a progress line, on the clock `Date.now`. */
+  progressWrittenMs = 0;
   /** Whether the output goes to a file on a full disk. The command still finishes, since it may find a violation. */
   hasLostOutput = false;
   /** Prints the result so far and sets the exit code, if a second signal ends the process. */
@@ -75,7 +77,7 @@ export class Session {
 
   /** Prints a remark unless it was printed before. */
   noteOnce(text: string): void {
-    if (!this.noted.has(text)) this.note(text);
+    if (!this.noted.has(text)) this.noteBesideProgress(text);
     this.noted.add(text);
   }
 

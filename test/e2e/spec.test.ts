@@ -113,7 +113,8 @@ describe('assay spec', () => {
   it.each(['check', 'simulate'])(
     'lists every feature and defect in the help of %s, and what each needs',
     async (command) => {
-      const { stdout } = await spec(command, '--help');
+      let stdout = '';
+      for (const name of PROTOCOLS.keys()) stdout += (await spec(command, name, '--help')).stdout;
       const named = [...PROTOCOLS.values()].flatMap(({ features, defects }) =>
         Object.entries({ ...features, ...defects }),
       );
@@ -137,7 +138,7 @@ describe('assay spec', () => {
       ['check', 'raft', '--features', 'reads,reads', '--defect', 'snapshot-omits-sessions'],
       '--defect snapshot-omits-sessions needs the features sessions and snapshots\nAdd --features reads,sessions,snapshots.',
     ],
-    [['check', 'raft', '--defect', 'volcano'], '`assay spec check --help` shows all'],
+    [['check', 'raft', '--defect', 'volcano'], '`assay spec check raft --help` shows all'],
     [['simulate', 'raft', '--reads', '2'], '--reads needs the feature reads or leases\nAdd --features reads.'],
     [
       ['check', 'raft', '--features', 'membership', '--members', '4'],

@@ -115,7 +115,8 @@ export async function shrinkFailure(
   const unstored = smaller || (lacksSchedule && { ...told, options: told.scheduled });
   const hasTried = tellsStory && !divergence && !signal.aborted;
   const gaveUp =
-    hasTried && whyGivenUp(failure, told === smallest ? scheduled : told, isCutShort ? 'budget' : unfinished.why);
+    hasTried &&
+    whyGivenUp(failure, told === smallest ? (scheduled ?? simpler) : told, isCutShort ? 'budget' : unfinished.why);
   for (const trial of trials) {
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
     if (isNeedless && trial.id !== smallest.record.id && trial.id !== told.record.id) deleteResult(store, trial.id);

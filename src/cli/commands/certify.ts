@@ -94,7 +94,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(knownFlag())
     .addOption(bugsFlag())
     .addOption(signKeyFlag())
-    .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
+    .addHelpText('after', `\n${DURATION_HELP}`)
     .action(async (systemName: string | undefined, flags: CertifyFlags) => {
       const { resume, signKey } = flags;
       if (resume !== undefined) refuseOtherFlags(command, systemName);
@@ -139,12 +139,6 @@ function noteUnusedFlags(
 function hasVariedRuns(backends: readonly string[]): boolean {
   return varyingBackend(backends) !== undefined;
 }
-
-const EXAMPLES = `Examples:
-  npx --no assay certify raft --profile standard --budget 30m
-  npx --no assay certify raft --backend sim --seed 7 --shard 3/8    (join the shards with \`assay merge\`)
-  npx --no assay certify maelstrom --bin ./gossip.py --workload broadcast
-  npx --no assay certify --resume latest`;
 
 async function optionsOf(
   systemName: string | undefined,

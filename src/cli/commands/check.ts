@@ -16,6 +16,7 @@ import { filesOrRuns } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag, durationFlag } from '../flags/typed-flags.js';
 import { printChecks, verdictWord } from '../output/print-checks.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface CheckFlags {
@@ -73,15 +74,17 @@ export function addCheck(program: Command, session: Session): void {
     .action(async (history: readonly string[], flags: CheckFlags, command: Command) => {
       const { model, initial, format, isolation } = flags;
       const { targets, unused } = await filesOrRuns(history, command);
-      const judged = await checkFile(targets, {
-        ...(model && { model }),
-        ...(initial && { initial: initial.value }),
-        ...(format && { format }),
-        ...(isolation && { isolation }),
-        dialect: dialectOf(flags),
-        budgetMs: flags.budget ?? flags.timeout,
-        catalogue: async () => (await import('../../run/catalogue/catalogue.js')).loadCatalogue(session.folder),
-      });
+      const judged = await showingIfSlow(session, 'checking the history', () =>
+        checkFile(targets, {
+          ...(model && { model }),
+          ...(initial && { initial: initial.value }),
+          ...(format && { format }),
+          ...(isolation && { isolation }),
+          dialect: dialectOf(flags),
+          budgetMs: flags.budget ?? flags.timeout,
+          catalogue: async () => (await import('../../run/catalogue/catalogue.js')).loadCatalogue(session.folder),
+        }),
+      );
       const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
       if (isGiven('timeout') && isGiven('budget')) unused.unshift(notUsed('--timeout', '--budget replaces it'));
       const checked = { ...judged, notes: [...judged.notes, ...unused] };

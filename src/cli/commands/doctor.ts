@@ -16,6 +16,7 @@ import { nodesFlag, recoveryFlag, startTimeoutFlag } from '../flags/load-flags.j
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import { renderStep } from '../output/print-steps.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import { nodeShortcoming } from '../required-node.js';
 import type { Session } from '../session.js';
 
@@ -46,8 +47,10 @@ export function addDoctor(program: Command, session: Session): void {
       const { examineProcesses } = await import('../../backends/process/doctor.js');
       const { needed, optional } = await examineProcesses();
       const { examineSupervisor } = await import('../../guests/linux/doctor.js');
-      const supervisor = await examineSupervisor(describeContainer);
-      const docker = await examineDocker();
+      const supervisor = await showingIfSlow(session, 'checking the simulator', () =>
+        examineSupervisor(describeContainer),
+      );
+      const docker = await showingIfSlow(session, 'checking Docker', () => examineDocker());
       const simulator = here.every(({ ok }) => ok);
       const containers = simulator && docker.every(({ ok }) => ok);
       const processes = simulator && needed.every(({ ok }) => ok);
@@ -83,9 +86,12 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
     ...(recovery && command.getOptionValueSource('recovery') === 'cli' && { recoveryMs: recovery }),
   };
   const store = new ResultsStore(flags.results);
-  const steps = await session.interruptible((signal) =>
-    examineAdapter(given, { catalogue, store, signal, onProgress: () => {} }, (step) =>
-      session.print(renderStep(step)),
+  const steps = await showingIfSlow(session, `checking the adapter of ${name}`, (view) =>
+    session.interruptible((signal) =>
+      examineAdapter(given, { catalogue, store, signal, onProgress: () => {} }, (step) => {
+        view.clear();
+        session.print(renderStep(step));
+      }),
     ),
   );
   const { sentence, exitCode } = conclusionOf(systemWords(given), steps);

@@ -18,7 +18,7 @@ export function addExplore(program: Command, session: Session): void {
   addSearchFlags(command, EXPLORATIONS, '3, or as many as the adapter asks for', [
     integerFlag('faults', 'try all schedules with up to this many faults, and no others', { min: 1, max: 9 }),
   ])
-    .addHelpText('after', `\n${DURATION_HELP}\n\nExample: assay explore raft --faults 1`)
+    .addHelpText('after', `\n${DURATION_HELP}`)
     .action(async (systemName: string, flags: SearchFlags) => {
       const catalogue = await loadPlugins(session);
       const system = find('system', systemName, catalogue.systems);

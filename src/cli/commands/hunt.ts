@@ -47,7 +47,7 @@ export function addHunt(program: Command, session: Session): void {
     .addOption(bugsFlag())
     .addHelpText(
       'after',
-      `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are chosen at random, if its adapter allows that.\n\nExamples:\n  assay hunt raft --budget 10m --reads lease\n  assay hunt maelstrom --bin ./raft.py --budget 10m`,
+      `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are chosen at random, if its adapter allows that.`,
     )
     .action(async (systemName: string, flags: SearchFlags) => {
       const catalogue = await loadPlugins(session);

@@ -7,6 +7,7 @@ import { verboseFlag } from '../flags/campaign-flags.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { printCampaign } from '../output/print-campaign.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface MergeFlags {
@@ -28,16 +29,13 @@ export function addMerge(program: Command, session: Session): void {
     .addHelpText(
       'after',
       `
-Each folder holds the results of one or more shards, or folders with them. The runs are copied to the results.
-
-Example, after each of two machines ran its part:
-  npx --no assay certify raft --backend sim --seed 7 --shard 1/2 --results part-1
-  npx --no assay certify raft --backend sim --seed 7 --shard 2/2 --results part-2
-  npx --no assay merge part-1 part-2`,
+Each folder holds the results of one or more shards, or folders with them. The runs are copied to the results.`,
     )
     .action(async (folders: readonly string[], flags: MergeFlags) => {
       const store = new ResultsStore(flags.results);
-      const merged = await mergeShards(folders, store, flags.signKey, flags.bugs);
+      const merged = await showingIfSlow(session, 'merging the shards', () =>
+        mergeShards(folders, store, flags.signKey, flags.bugs),
+      );
       const { record, missing } = merged;
       printCampaign(merged, session, { verbose: flags.verbose });
       if (missing.length > 0) session.note(`These shards are missing: ${missing.join(', ')} of ${merged.shards}`);

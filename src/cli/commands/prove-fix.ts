@@ -44,12 +44,7 @@ export function addProveFix(program: Command, session: Session): void {
       'after',
       `
 The failure is a schedule file, a run, or a campaign with all its failures. Give a run or
-a campaign by its id, the beginning of an id, or its folder.
-
-Examples:
-  npx --no assay prove-fix 20261221T123553     after the fix: as many runs as needed
-  npx --no assay prove-fix latest --bin fixed  the same, and the old program is measured
-  npx --no assay prove-fix latest --runs 50    before the fix: how often does the failure occur?`,
+a campaign by its id, the beginning of an id, or its folder.`,
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
       const store = new ResultsStore(flags.results);

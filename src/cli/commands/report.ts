@@ -13,6 +13,7 @@ import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';
 import { namedCampaign } from '../named-campaign.js';
 import { printRun } from '../output/print-run.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface ReportFlags {
@@ -33,7 +34,10 @@ export function addReport(program: Command, session: Session): void {
       const store = new ResultsStore(flags.results);
       const folder = openRun(store, run);
       const record = await folder.readRecord();
-      folder.write(REPORT_FILE, await renderHtml(folder.path, limitsOf(flags)));
+      folder.write(
+        REPORT_FILE,
+        await showingIfSlow(session, 'writing the report', () => renderHtml(folder.path, limitsOf(flags))),
+      );
       if (flags.junit !== undefined) writeJunit(flags.junit, runJunit(record, RUN_DEFAULTS));
       printRun(record, folder, session);
       if (flags.around !== undefined && usFromMs(flags.around) > record.durationUs) {

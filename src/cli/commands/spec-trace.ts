@@ -14,6 +14,7 @@ import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
 import { printTraceChecks } from '../output/print-trace-checks.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface TraceFlags {
@@ -63,15 +64,20 @@ export function addTrace(spec: Command, session: Session): void {
       const { targets, unused } = await filesOrRuns(traces, command);
       const language = languageOf(protocol);
       const options = { ...optionsFor(language, command), spec: protocol ?? '' };
-      const { parts, ...found }: CheckedTrace = language
-        ? await (await CHECKS[language]())(targets, { ...options, isUnordered: await isRunOnRealClocks(targets) })
-        : await checkTrace(targets, {
-            spec: protocol,
-            system,
-            budgetMs: RUN_DEFAULTS.checkBudgetMs,
-            catalogue,
-            ...(nodes !== undefined && { nodes }),
-          });
+      const { parts, ...found }: CheckedTrace = await showingIfSlow<CheckedTrace>(
+        session,
+        'checking the trace',
+        async () =>
+          language
+            ? await (await CHECKS[language]())(targets, { ...options, isUnordered: await isRunOnRealClocks(targets) })
+            : await checkTrace(targets, {
+                spec: protocol,
+                system,
+                budgetMs: RUN_DEFAULTS.checkBudgetMs,
+                catalogue,
+                ...(nodes !== undefined && { nodes }),
+              }),
+      );
       const checked = { ...found, notes: [...unused, ...found.notes] };
       for (const note of checked.notes) session.note(note);
       const ofNodes = language && checked.nodes.length === 0 ? '' : ` of ${count(checked.nodes.length, 'node')}`;

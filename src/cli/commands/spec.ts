@@ -14,7 +14,7 @@ import { notUsed } from '../../core/kernel/notes.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import { EXIT } from '../exit-codes.js';
 import { addTlaModelFlags, languageOf, optionsFor } from '../flags/language-flags.js';
-import { type ModelFlags, modelFlags, modelOf, namesInWords } from '../flags/specification-flags.js';
+import { addModelFlags, type ModelFlags, modelOf } from '../flags/specification-flags.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
 import {
@@ -65,14 +65,13 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
     .description(
       'explore every state of a bounded model: of a built-in protocol, or of your own file, such as ./paxos.ts or Paxos.tla. If a state violates an invariant, print a shortest path to it',
     );
-  for (const flag of modelFlags()) command.addOption(flag);
+  addModelFlags(command);
   command
     .option('--symmetry', 'count states that differ only in the names of nodes as one')
     .addOption(integerFlag('workers', 'number of threads', { min: 1, max: 64 }).default(1))
     .addOption(durationFlag('timeout', 'time limit (default: none)', 60_000).default(undefined))
     .addOption(integerFlag('max-states', 'largest number of distinct states (default: no limit)', { min: 1, max: 1e9 }))
-    .option('--json', 'print the verdict and all details as JSON')
-    .addHelpText('after', namesInWords);
+    .option('--json', 'print the verdict and all details as JSON');
   addTlaModelFlags(command);
   const explore = withModel(async (model, flags: CheckFlags) => {
     const symmetry = flags.symmetry ?? false;
@@ -137,14 +136,13 @@ function addSimulate(spec: Command, session: Session): void {
     .description(
       'take random walks through a bounded model that has too many states to explore, also of your own file',
     );
-  for (const flag of modelFlags()) command.addOption(flag);
+  addModelFlags(command);
   command
     .addOption(integerFlag('walks', 'number of walks', { min: 1, max: 1e9 }).default(1000))
     .addOption(integerFlag('steps', 'maximum number of steps in a walk', { min: 1, max: 10_000 }).default(100))
     .addOption(integerFlag('seed', 'the same seed repeats the same walks (default: random)', { min: 0, max: MAX_SEED }))
     .addOption(durationFlag('timeout', 'time limit (default: none)', 60_000).default(undefined))
     .option('--json', 'print the verdict and all details as JSON')
-    .addHelpText('after', namesInWords)
     .action(
       withModel(async (model, flags: SimulateFlags) => {
         const seed = flags.seed ?? randomInt(1, 1_000_000_000);

@@ -26,6 +26,7 @@ import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import { CAMPAIGNS, namedCampaign } from '../named-campaign.js';
 import { verdictWord } from '../output/print-checks.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 const DEPTHS: readonly VerifyDepth[] = ['seal', 'files', 'histories', 'replay'];
@@ -75,18 +76,25 @@ The certificate is a file certificate.json, or a campaign: its id, its folder, o
 Results may come with other people's code, so no plugin runs unless you name it.
 The exit code is 0 only if nothing was changed and the certificate's own verdict is valid.
 
-Example:
-  openssl genpkey -algorithm ed25519 -out key.pem && openssl pkey -in key.pem -pubout -out key.pub
-  npx --no assay certify raft --backend sim --sign-key key.pem
-  npx --no assay verify latest --public-key key.pub`,
+To create a key pair for signing:
+  openssl genpkey -algorithm ed25519 -out key.pem && openssl pkey -in key.pem -pubout -out key.pub`,
     )
     .action(async (name: string, { publicKey, depth, plugins = [], results }: VerifyFlags) => {
       const file = certificateFile(name, new ResultsStore(results), session);
       const judges = depth === 'histories' || depth === 'replay';
       if (!judges && plugins.length > 0) session.noteUnused('--plugins', `--depth ${depth} runs no plugin`);
       const catalogue = await loadNamedPlugins(session.folder, judges ? plugins : []);
-      const verification = await session.interruptible((signal) =>
-        verifyCertificate(file, { catalogue, signal, publicKey, depth, budgetMs: RUN_DEFAULTS.checkBudgetMs }),
+      const verification = await showingIfSlow(session, 'verifying the certificate', (view) =>
+        session.interruptible((signal) =>
+          verifyCertificate(file, {
+            catalogue,
+            signal,
+            publicKey,
+            depth,
+            budgetMs: RUN_DEFAULTS.checkBudgetMs,
+            onProgress: view.show,
+          }),
+        ),
       );
       printVerification(verification, depth, session);
       const { intact, certificate } = verification;

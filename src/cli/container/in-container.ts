@@ -7,6 +7,7 @@ import type { NeedsContainer } from '../../backends/needs-container.js';
 import { runsFromSource } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { BISECT_SKIP, EXIT } from '../exit-codes.js';
+import { showingIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 /** The flags that say where a command stores results. */
@@ -27,13 +28,14 @@ export async function runInContainer(
   session: Session,
 ): Promise<void> {
   try {
-    const relaunch = await findContainer(lack, (text) => session.note(text));
+    const relaunch = await showingIfSlow(session, 'preparing a container', (view) => findContainer(lack, view.show));
     session.note(`Starting again in a container, ${relaunch.rights.description}: ${lack.message}.`);
-    if (lack.wanted) {
+    const { wanted } = lack;
+    if (wanted) {
       const { handOver } = await import('../../guests/image/hand-over.js');
       const receive = async (folder: string) =>
         (await relaunch.run([...nodeArguments('./main'), folder], process)) === 0;
-      await handOver(lack.wanted, receive, (text) => session.note(text));
+      await showingIfSlow(session, 'preparing the images', (view) => handOver(wanted, receive, view.show));
     }
     const code = await relaunch.run([...nodeArguments('../main'), ...args], process, writtenBy(places));
     if (places.exec === undefined && ![...Object.values<number>(EXIT), BISECT_SKIP].includes(code)) {

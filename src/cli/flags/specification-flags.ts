@@ -1,4 +1,4 @@
-import { Option } from 'commander';
+import { type Command, Help, Option } from 'commander';
 import type { Bounds, DefectOfProtocol, Protocol } from '../../../spec/protocol.js';
 import { nodeName } from '../../../spec/specification.js';
 import type { Model } from '../../conformance/model-checker/model.js';
@@ -27,6 +27,23 @@ const OF_FEATURES: Partial<Record<keyof Bounds, readonly [string, ...string[]]>>
   members: CHANGING,
   changes: CHANGING,
 };
+
+/** Adds the flags of a model. The help shows a protocol's own bounds, features and defects only if it is named. */
+export function addModelFlags(command: Command): void {
+  for (const flag of modelFlags()) command.addOption(flag.helpGroup('Model:'));
+  const isShown = (flag: Option): boolean => {
+    const having = protocolsWith(flag.name() as keyof Bounds);
+    return [0, PROTOCOLS.size].includes(having.length) || having.some((name) => command.args.includes(name));
+  };
+  command
+    .configureHelp({ visibleOptions: (each) => new Help().visibleOptions(each).filter(isShown) })
+    .addHelpText(
+      'after',
+      () =>
+        namesInWords(command.args) ||
+        `\nBuilt-in protocols: ${[...PROTOCOLS.keys()].join(', ')}\nTo list a protocol's bounds, features and defects: assay spec ${command.name()} raft --help`,
+    );
+}
 
 /** The bounds of all protocols, each as a flag. */
 export function modelFlags(): Option[] {
@@ -61,10 +78,7 @@ export function modelFlags(): Option[] {
       '--bound <name=number>',
       'bound of your own specification, such as ballots=2; may be repeated',
     ).argParser(ownBounds),
-    new Option(
-      '--defect <name>',
-      'deliberate error to add to the specification, to see which invariant catches it; listed below',
-    ),
+    new Option('--defect <name>', 'deliberate error to add to the specification, to see which invariant catches it'),
   ];
 }
 
@@ -74,8 +88,12 @@ function number(bound: keyof Bounds, description: string, min: number, max: numb
 
 /** A help prefix that names the protocols with this bound, such as "raft: ". Empty if all have it. */
 function whose(bound: keyof Bounds): string {
-  const having = [...PROTOCOLS].filter(([, protocol]) => boundsOf(protocol).includes(bound)).map(([name]) => name);
+  const having = protocolsWith(bound);
   return having.length === PROTOCOLS.size ? '' : `${having.join(', ')}: `;
+}
+
+function protocolsWith(bound: keyof Bounds): string[] {
+  return [...PROTOCOLS].filter(([, protocol]) => boundsOf(protocol).includes(bound)).map(([name]) => name);
 }
 
 function defaultsOf(bound: keyof Bounds): string {
@@ -118,10 +136,11 @@ function featuresOf({ of, with: besides }: DefectOfProtocol = { statement: '' })
   return [of, besides].filter((feature) => feature !== undefined);
 }
 
-/** The features and defects of all protocols, for the end of `--help`. */
-export function namesInWords(): string {
+/** The features and defects of the named protocols, for the end of `--help`. */
+function namesInWords(named: readonly string[]): string {
   const lines: string[] = [];
   for (const [protocol, { features, defects }] of PROTOCOLS) {
+    if (!named.includes(protocol)) continue;
     if (Object.keys(features).length > 0) lines.push('', `Features of ${protocol}:`);
     for (const [name, { statement }] of Object.entries(features)) lines.push(`  ${name}`, `      ${statement}`);
     lines.push('', `Defects of ${protocol}:`);
@@ -194,7 +213,8 @@ function ownBoundsGiven(name: string, { defaults }: Protocol, flags: ModelFlags,
   const { bound = {} } = flags;
   for (const [word, value] of Object.entries(bound)) {
     const text = `${word}=${value}`;
-    if (file === undefined) throw badValue('bound', text, `Each bound of ${name} has its own option: see --help.`);
+    if (file === undefined)
+      throw badValue('bound', text, `Each bound of ${name} has its own flag: see \`assay spec check ${name} --help\`.`);
     mustBeKnown(name, 'bound', word, defaults);
     if (typeof defaults[word as keyof Bounds] !== 'number') throw badValue('bound', text, `${word} is not a number.`);
     if (word in flags && [...PROTOCOLS.values()].flatMap(boundsOf).includes(word as keyof Bounds))
@@ -207,7 +227,8 @@ function ownBoundsGiven(name: string, { defaults }: Protocol, flags: ModelFlags,
 function mustBeKnown(protocol: string, what: string, word: string, known: object): void {
   if (Object.hasOwn(known, word)) return;
   const message = `${protocol} has no ${what} "${word}"`;
-  throw new AssayError('unknown-name', message, didYouMean(word, Object.keys(known), 'assay spec check --help'));
+  const help = PROTOCOLS.has(protocol) ? `assay spec check ${protocol} --help` : undefined;
+  throw new AssayError('unknown-name', message, didYouMean(word, Object.keys(known), help));
 }
 
 function mustHaveNodes(

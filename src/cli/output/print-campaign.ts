@@ -23,7 +23,7 @@ import { describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
-import { nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { nameOf } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
 import {
   decisiveVerdict,
@@ -45,12 +45,13 @@ import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
-import { ownFlagName, quote, replayFileCommand } from '../../run/record/replay-command.js';
+import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
+import { nextStepLines } from './next-step.js';
 import { bugLines } from './print-bugs.js';
 import { shortPath, verdictWord } from './print-checks.js';
-import { debugLine, isUsual, pathWord, reportLine, runWord } from './run-word.js';
+import { debugCommand, debugLine, isUsual, pathWord, reportLine, runWord, shrinkCommand } from './run-word.js';
 
 /** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
@@ -68,6 +69,8 @@ interface Style {
 interface Place {
   readonly results: string;
   readonly verbose: boolean;
+  /** Whether one next step replaces the list of further commands. */
+  readonly isBrief: boolean;
 }
 
 type Line = string | false | undefined;
@@ -77,7 +80,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const { system, verbose = false } = style;
   const { shard, evidence, bugs } = record;
   const results = dirname(folder);
-  const place = { results, verbose };
+  const isHunt = record.hunt !== undefined;
+  const isBrief = isHunt && !verbose;
+  const place = { results, verbose, isBrief };
   const verdict = decisiveVerdict(record);
   const offer = `${folder}/${KNOWN_FILE}`;
   const profile = record.search ? record.profile : `profile ${record.profile}`;
@@ -110,47 +115,52 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ]);
     return;
   }
-  const lines = [
-    changed,
-    `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
-    unknownLine(record),
-    !record.search && describeTested(record),
-    ...describeBackends(record).map((text) => `  ${text}`),
-    ...(verdict === 'invalid' ? [] : describeHunted(record)),
-    !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
-    describeKnownRuns(record),
+  // Name the campaign by its folder, not its id, so that the command also finds one that `--results` put elsewhere.
+  const continuation = resume && `${resume} ${pathWord(folder)}${keepsResults}`;
+  const coverage = [
     describeAvoided(record),
     describeReadings(record),
     describeNeverTaken(record),
     describeGaps(record.functions),
     describeAssertions(record.assertions),
     verbose && record.calibration && describeCalibration(record.calibration),
+  ];
+  const lines = [
+    changed,
+    `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    unknownLine(record),
+    !record.search && describeTested(record),
+    ...describeBackends(record).map((text) => `  ${text}`),
+    !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+    describeKnownRuns(record),
+    ...(isHunt ? [] : coverage),
     (verbose || isEvidenceNews(record)) && evidence?.summary,
-    evidence?.wayOut,
-    record.hunt && describeTimeSpent(record.search?.spentMs),
+    !(isHunt && verdict === 'unknown') && evidence?.wayOut,
     ...found,
     ...doubtLines(record, place),
     changes && `\n${changes}`,
     (record.verdict !== 'valid' || (bugs !== undefined && found.some(Boolean))) && '',
+    existsSync(offer) && unnamedLine(record, found),
     ...listedFailures(record).map(
       (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
     ),
+    ...(isHunt ? [...describeHunted(record), ...coverage, verbose && describeTimeSpent(record.search?.spentMs)] : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ...caveatLines(record, place),
     ...byReason(untested).map((text) => `Not tested: ${text}`),
-    pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
+    !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(page) && unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
-    existsSync(offer) && unnamedLine(record, found),
-    existsSync(offer) &&
+    !isBrief &&
+      existsSync(offer) &&
       pc.dim(
         `To accept these as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
       ),
     verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
-    // Name the campaign by its folder, not its id, so that the command also finds one that `--results` put elsewhere.
-    resume && `Continue: ${resume} ${pathWord(folder)}${keepsResults}`,
+    !isBrief && continuation && `Continue: ${continuation}`,
     verbose && `Repeat: ${record.command}`,
+    ...(isHunt ? nextStepLines(record, results, continuation) : []),
   ];
   print(lines);
 }
@@ -195,8 +205,8 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
       `${verdictWord('warning')}: ${describeShare(row, caveats)}. The first: ${row.example.summary}`,
       record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
-    marked !== '' && `${pc.yellow('excused')}: ${marked}`,
-    unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
+    marked !== '' && `${pc.yellow('not counted as violations')}: ${marked}`,
+    unjudged !== '' && `${pc.dim('not checked')}: ${unjudged}`,
   ];
 }
 
@@ -217,12 +227,6 @@ function fromHere(replay: string, results: string): string {
   const [, inResults] = /^npx --no assay replay .*?([^/\\' ]+[/\\][^/\\']+\.json)'?$/.exec(replay) ?? [];
   const file = inResults && join(results, inResults);
   return file && existsSync(file) ? replayFileCommand(file) : replay;
-}
-
-/** The command that shrinks the smallest run with this failure. */
-export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
-  const rule = failure.smallest?.isLater ? ` --rule ${quote(nameOf(failure))}` : '';
-  return `npx --no assay shrink ${runWord(results, runId)}${rule}`;
 }
 
 function headlineOf(record: CampaignRecord): string {
@@ -247,13 +251,13 @@ function unknownLine(record: CampaignRecord): Line {
 
 /** The failures of a search, the most frequent first. */
 function failureLines(record: CampaignRecord, place: Place): Line[] {
-  const { results } = place;
+  const { results, isBrief } = place;
   const byRuns = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs);
   const others = byRuns.slice(MOST.failures).flatMap(({ failure, signs }) => [failure, ...signs]);
   const isReplayable = record.backends.every((backend) => traitsByName(backend).replayable);
   const debugOf = (failure: FoundFailure, indent: string): Line => {
     const { runId } = failure.story ?? failure.smallest ?? {};
-    return isReplayable && runId && indent + debugLine(results, runId, isOfOther(failure, runId) ? failure : undefined);
+    return isReplayable && runId && `${indent}Debug: ${debugCommand(failure, results, runId)}`;
   };
   const linesOf = (counted: CountedFailure) => {
     const { failure, signs } = counted;
@@ -272,14 +276,17 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       shown?.runId && reportLine(results, shown.runId),
       shown && replayLine(shown, place),
       debugOf(failure, '  '),
-      origin &&
+      !isBrief &&
+        origin &&
         (shown?.runId === origin
           ? `  Shrink: ${shrinkCommand(failure, results, origin)}`
           : `  ${story?.isWhole ? 'Turned into a schedule, but not made smaller' : 'Shrunk from'}: ${origin}`),
-      story?.isUnfinished &&
+      !isBrief &&
+        story?.isUnfinished &&
         story.runId !== origin &&
         `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx --no assay shrink ${runWord(results, story.runId)}`,
       failure.unstored &&
+        !(isBrief && failure.gaveUp) &&
         `  ${failure.gaveUp ? 'Its schedule' : 'Smallest so far'}: ${fromHere(failure.unstored, results)}`,
       ...signs.flatMap((sign) => [
         `  ${describeSign(sign, failure)}`,
@@ -292,14 +299,6 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     ...byRuns.slice(0, MOST.failures).flatMap(linesOf),
     others.length > 0 && `\n${count(others.length, 'more violation')}: ${others.map(nameOf).join(', ')}`,
   ];
-}
-
-/** Whether the run is about another failure than this one. A run that was shrunk for the failure is not. */
-function isOfOther(failure: FoundFailure, runId: string): boolean {
-  const { smallest } = failure;
-  if (runId !== smallest?.runId) return false;
-  const shows = smallest.options.schedule?.shows;
-  return shows ? !sameFailure(failure, shows) : smallest.isLater === true;
 }
 
 /** Why the listed runs were not valid. */

@@ -28,7 +28,9 @@ export interface ProgressTime {
 }
 
 const REDRAW_MS = 100;
-const PLAIN_LINE_MS = 4000;
+
+/** The least time between two progress lines in a log. */
+export const PLAIN_LINE_MS = 10_000;
 
 export const ERASE_LINE = '\r\u001b[2K';
 
@@ -37,9 +39,9 @@ const BAR_COLUMNS = 16;
 /** The share of an estimate for which it is counted down. */
 const FRESH_SHARE = 0.1;
 
-/** One redrawn line on a terminal; a plain line every four seconds elsewhere. */
-export function progressView(stream: ProgressStream, time: ProgressTime): ProgressView {
-  return isLive(stream) ? liveLine(stream, time) : plainLines(stream, time);
+/** One redrawn line on a terminal; a plain line every `plainLineMs` elsewhere. */
+export function progressView(stream: ProgressStream, time: ProgressTime, plainLineMs = PLAIN_LINE_MS): ProgressView {
+  return isLive(stream) ? liveLine(stream, time) : plainLines(stream, time, plainLineMs);
 }
 
 export function isLive({ isTTY }: ProgressStream): boolean {
@@ -66,11 +68,11 @@ function liveLine(stream: ProgressStream, time: ProgressTime): ProgressView {
   };
 }
 
-function plainLines(stream: ProgressStream, time: ProgressTime): ProgressView {
+function plainLines(stream: ProgressStream, time: ProgressTime, everyMs: number): ProgressView {
   let writtenMs = Number.NEGATIVE_INFINITY;
   let start = () => '';
   const write = (text: () => string) => {
-    if (time.nowMs() - writtenMs < PLAIN_LINE_MS) return;
+    if (time.nowMs() - writtenMs < everyMs) return;
     writtenMs = time.nowMs();
     stream.write(printable(`${start()}${text()}\n`));
   };

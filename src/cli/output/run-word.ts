@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
+import type { FoundFailure } from '../../results/store/campaign-record.js';
 import { REPORT_FILE } from '../../results/store/results.js';
-import { type Failure, nameOf } from '../../results/verdict/failure.js';
+import { type Failure, nameOf, sameFailure } from '../../results/verdict/failure.js';
 import { quote } from '../../run/record/replay-command.js';
 import { shortPath } from './print-checks.js';
 
@@ -15,8 +16,31 @@ export function runWord(results: string, runId: string): string {
 
 /** @param failure where to stop, unless the run stops there anyway */
 export function debugLine(results: string, runId: string, failure?: Failure): string {
+  return `Debug: ${debugAt(results, runId, failure)}`;
+}
+
+/** The command that stops a run of a search at this failure. */
+export function debugCommand(failure: FoundFailure, results: string, runId: string): string {
+  return debugAt(results, runId, isOfOther(failure, runId) ? failure : undefined);
+}
+
+function debugAt(results: string, runId: string, failure: Failure | undefined): string {
   const at = failure ? ` --at ${quote(`violation:${nameOf(failure)}`)}` : '';
-  return `Debug: npx --no assay debug ${runWord(results, runId)}${at}`;
+  return `npx --no assay debug ${runWord(results, runId)}${at}`;
+}
+
+/** Whether the run is about another failure than this one. A run that was shrunk for the failure is not. */
+function isOfOther(failure: FoundFailure, runId: string): boolean {
+  const { smallest } = failure;
+  if (runId !== smallest?.runId) return false;
+  const shows = smallest.options.schedule?.shows;
+  return shows ? !sameFailure(failure, shows) : smallest.isLater === true;
+}
+
+/** The command that shrinks the smallest run with this failure. */
+export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
+  const rule = failure.smallest?.isLater ? ` --rule ${quote(nameOf(failure))}` : '';
+  return `npx --no assay shrink ${runWord(results, runId)}${rule}`;
 }
 
 export function isUsual(results: string): boolean {

@@ -1,12 +1,14 @@
+import { printable } from '../../core/kernel/printable.js';
+import { watchBuilds } from '../../core/modules/builds.js';
 import type { Session } from '../session.js';
 import { Heartbeat } from './heartbeat.js';
-import { ERASE_LINE, isLive, type ProgressView, progressView, withoutTimeLeft } from './progress.js';
+import { ERASE_LINE, isLive, PLAIN_LINE_MS, type ProgressView, progressView, withoutTimeLeft } from './progress.js';
 
 /**
  * The longest time without output before the heartbeat prints a line. `first` applies before a command's first output,
  * `plain` in a log, and `live` on a terminal.
  */
-const QUIET_MS = { first: 1000, plain: 4500, live: 1000 } as const;
+const QUIET_MS = { first: 1000, plain: PLAIN_LINE_MS + 500, live: 1000 } as const;
 
 /** Room for what the heartbeat adds to a line. */
 const ADDED_COLUMNS = ' (for 100 s)'.length;
@@ -24,6 +26,16 @@ export function withProgress<T>(
   return showingProgress(session, doing, (view) => session.interruptible((signal) => work(signal, view)));
 }
 
+/** For work that is usually quick, and needs no cleanup. A log gets its first line only after ten seconds. */
+export function showingIfSlow<T>(
+  session: Session,
+  doing: string,
+  work: (view: ProgressView) => Promise<T>,
+): Promise<T> {
+  session.progressWrittenMs = Date.now();
+  return showingProgress(session, doing, work);
+}
+
 /** Like {@link withProgress}, but it does not catch Ctrl-C. Use it for work that needs no cleanup. */
 export async function showingProgress<T>(
   session: Session,
@@ -34,24 +46,44 @@ export async function showingProgress<T>(
   const live = isLive(stderr);
   const quietMs = live ? QUIET_MS.live : QUIET_MS.plain;
   const start = live ? ERASE_LINE : '';
-  const firstMs = session.hasNoted ? quietMs : QUIET_MS.first;
-  const heartbeat = new Heartbeat({ file: stderr.fd, end: live ? '' : '\n' }, start + doing, firstMs);
+  const firstMs = session.hasNoted || session.progressWrittenMs > 0 ? quietMs : QUIET_MS.first;
+  let latest = start + doing;
+  const heartbeat = new Heartbeat({ file: stderr.fd, end: live ? '' : '\n' }, latest, quietMs, firstMs);
+  const writtenMs = () => Math.max(session.progressWrittenMs, heartbeat.writtenMs);
+  const builds: string[] = [];
+  const waitingLine = (): string =>
+    builds[0] === undefined ? latest : start + printable(live ? builds[0].slice(0, stream.columns - 1) : builds[0]);
   const stream = {
     isTTY: stderr.isTTY,
     get columns() {
       return (stderr.columns || 80) - ADDED_COLUMNS;
     },
-    write(text: string) {
-      if (text !== ERASE_LINE) heartbeat.beat(withoutTimeLeft(text.trimEnd()), quietMs);
+    write(text: string): void {
+      if (text !== ERASE_LINE) {
+        latest = withoutTimeLeft(text.trimEnd());
+        if (!live && Date.now() - writtenMs() < PLAIN_LINE_MS) {
+          heartbeat.replace(waitingLine());
+          return;
+        }
+        heartbeat.beat(waitingLine(), quietMs);
+      }
       stderr.write(text);
     },
   };
-  const view = progressView(stream, { nowMs: () => performance.now() });
+  // The stream limits the lines of a log itself, because those of the heartbeat count too.
+  const view = progressView(stream, { nowMs: () => performance.now() }, 0);
+  const stopWatching = watchBuilds((build) => {
+    if (!build.isOver) builds.push(build.doing);
+    else if (builds.includes(build.doing)) builds.splice(builds.indexOf(build.doing), 1);
+    heartbeat.replace(waitingLine());
+  });
   session.beforeInterruptNote(view.clear);
   try {
     return await work(view);
   } finally {
+    stopWatching();
     heartbeat.stop();
+    session.progressWrittenMs = writtenMs();
     view.clear();
     session.beforeInterruptNote(undefined);
   }

@@ -4,6 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { thisArchitecture } from '../../backends/architecture.js';
 import type { Checkout } from '../../core/contracts/program.js';
+import { announcingBuild } from '../../core/modules/builds.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { stage } from './checkout.js';
 import { failureOf, notMain } from './failures.js';
@@ -80,7 +81,11 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
     const unfinished = `${module}.${randomUUID()}`;
     makeFolder(dirname(module));
     try {
-      await go(['build', `-overlay=${writeOverlay(overlay, toolchain.root, scratch)}`, '-o', unfinished, ...program]);
+      const build = () =>
+        go(['build', `-overlay=${writeOverlay(overlay, toolchain.root, scratch)}`, '-o', unfinished, ...program]);
+      await (out === undefined
+        ? announcingBuild(`compiling the Go code in ${resolve(checkout?.folder ?? path)}`, build)
+        : build());
       renameSync(unfinished, module);
     } finally {
       rmSync(unfinished, { force: true });

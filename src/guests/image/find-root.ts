@@ -4,6 +4,7 @@ import { Engine, findEngine } from '../../backends/docker/engine/engine.js';
 import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { announcingBuild } from '../../core/modules/builds.js';
 import { archived, askHost, host } from '../archive/host.js';
 import type { Build } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
@@ -113,7 +114,10 @@ async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted)
     updatedImage(described) ??
     (await cacheImage(described.digest, async (root) => {
       onProgress(`unpacking the image ${described.name}`);
-      return { ...described, ...(await exportImage(engine, described.digest, (archive) => unpack(archive, root))) };
+      const exported = await announcingBuild(`unpacking the image ${described.name} for the simulator`, () =>
+        exportImage(engine, described.digest, (archive) => unpack(archive, root)),
+      );
+      return { ...described, ...exported };
     }))
   );
 }

@@ -1,5 +1,6 @@
 // Assay starts itself again in a container if this machine cannot run the supervisor. There it has no engine, so images
 // are handed over first. They are unpacked inside: the disks of macOS and Windows do not hold a Linux tree faithfully.
+
 import { createHash } from 'node:crypto';
 import {
   createReadStream,
@@ -18,6 +19,7 @@ import { Engine } from '../../backends/docker/engine/engine.js';
 import type { WantedImages } from '../../backends/needs-container.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { announcingBuild } from '../../core/modules/builds.js';
 import { type CachedImage, cachedImage, cacheImage, updatedImage } from './cache.js';
 import { type Described, describeImage } from './engine-image.js';
 import { unpack } from './unpack.js';
@@ -47,8 +49,8 @@ export async function handOver(
       writeFileSync(join(folder, SETTINGS), JSON.stringify(described));
       if (await receive(folder)) continue;
       onProgress(`unpacking the image ${described.name}`);
-      await exportImage(engine, described.digest, (archive) =>
-        pipeline(archive, createWriteStream(join(folder, ARCHIVE))),
+      await announcingBuild(`unpacking the image ${described.name} for the simulator`, () =>
+        exportImage(engine, described.digest, (archive) => pipeline(archive, createWriteStream(join(folder, ARCHIVE)))),
       );
       if (!(await receive(folder)))
         throw new AssayError('harness', `the image ${described.name} could not be unpacked`, 'Check the free space.');

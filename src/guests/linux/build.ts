@@ -7,6 +7,7 @@ import { ARCHITECTURES } from '../../backends/architecture.js';
 import { findInPath } from '../../backends/process/command.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
+import { announcingBuild } from '../../core/modules/builds.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 
@@ -49,9 +50,11 @@ export async function buildSupervisor(processor: string = process.arch): Promise
   const draft = buildIn(drafts);
   try {
     for (const each of [drafts, folder]) makeFolder(each);
-    await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
-    const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !name.includes('vdso'));
-    await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
+    await announcingBuild('compiling the supervisor, which runs Linux programs in the simulator', async () => {
+      await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
+      const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !name.includes('vdso'));
+      await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
+    });
     renameSync(draft.vdso, build.vdso);
     renameSync(draft.supervisor, build.supervisor);
     return build;

@@ -63,7 +63,8 @@ interface Gap extends Omit<Topic, 'pattern'> {
 /** How many functions ran, the largest gaps, and what would close them. */
 export function describeGaps(coverage: FunctionCoverage | undefined): string | undefined {
   if (coverage === undefined) return undefined;
-  const { functions, limits, lacks } = coverage;
+  const { functions, lacks } = coverage;
+  const limits = withLibrariesOnce(coverage.limits);
   if (functions.length === 0) return limits.join(' ');
   const used = [...byPackage(functions).values()].filter(isInUse).flat();
   const words = used.map(({ name }) => wordsOf(withoutParameters(name)));
@@ -86,6 +87,17 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
       needs && lacks.includes(needs) ? `To reach ${title}, add \`${needs}\` to the adapter.` : (wayOut ?? []),
     ),
   ].join(' ');
+}
+
+/** Each program of a system has its own sentence about the libraries that are not counted. This joins them. */
+function withLibrariesOnce(limits: readonly string[]): readonly string[] {
+  const pattern = /^The count leaves out [^(]*\((?:such as )?(.*?)\)/;
+  const alike = limits.filter((text) => pattern.test(text));
+  const [first] = alike;
+  if (first === undefined || alike.length === 1) return limits;
+  const names = [...new Set(alike.flatMap((text) => pattern.exec(text)?.[1]?.split(', ') ?? []))];
+  const joined = `The count leaves out libraries of ${alike.length} programs (such as ${names.join(', ')})`;
+  return [...limits.filter((text) => !alike.includes(text)), first.replace(pattern, () => joined)];
 }
 
 /** Whether the name of the function tells of something that a replicated system does seldom. */

@@ -269,7 +269,7 @@ it('the commands that a hunt prints find their folders anywhere, and keep a shar
   const { record } = await hunt(RAFT, { ...environment, runs: 1, shard: { index: 1, of: 2 } });
   const lines: string[] = [];
   const session = { print: (line = '') => void lines.push(line) } as Session;
-  printCampaign({ record, folder: resolve('part 1', 'hunt') }, session);
+  printCampaign({ record, folder: resolve('part 1', 'hunt') }, session, { verbose: true });
   expect(lines[0]).toContain('1 violation in 1 of 1 run');
   expect(lines).toContain("  Shrink: npx --no assay shrink 'part 1/failed'");
   expect(lines).toContain("Continue: npx --no assay hunt raft --resume 'part 1/hunt' --results 'part 1'");
@@ -278,9 +278,13 @@ it('the commands that a hunt prints find their folders anywhere, and keep a shar
 it('a hunt in another folder of results is continued there', async () => {
   const { record } = await hunt(RAFT, { ...(await smallEnvironment({ pool: failingPool() })), runs: 1 });
   const lines: string[] = [];
-  printCampaign({ record, folder: resolve('other', 'hunt') }, {
-    print: (line = '') => void lines.push(line),
-  } as Session);
+  printCampaign(
+    { record, folder: resolve('other', 'hunt') },
+    {
+      print: (line = '') => void lines.push(line),
+    } as Session,
+    { verbose: true },
+  );
   expect(lines).toContain('Continue: npx --no assay hunt raft --resume other/hunt --results other');
 });
 

@@ -57,7 +57,7 @@ describe('a hunt', () => {
       ['no space N', 3, 2],
       ['torn', 1, 1],
     ]);
-    expect(hunted.lines).toContain('excused: bad-disk 4 times (3 of them “no space N”)');
+    expect(hunted.lines).toContain('not counted as violations: bad-disk 4 times (3 of them “no space N”)');
     expect(JSON.parse(read(hunted.folder, 'hunt.json')).caveats).toEqual(hunted.record.caveats);
     const [first = '', second = ''] = storedRunsOf(hunted.record);
     expect(store.names().toSorted()).toEqual([hunted.record.id, first, second].sort());
@@ -104,7 +104,7 @@ describe('a hunt', () => {
   it('names the checks that warned, or judged only some runs', async () => {
     const { lines } = await huntChecks([[{ ...QUIET, caveat: 'warning' }], [{ ...QUIET, caveat: 'not-judged' }]]);
     expect(lines).toContain('warning: own in 1 of 2 runs. The first: It held.');
-    expect(lines).toContainEqual(expect.stringMatching(/^not judged: .*own in 1 of 2 runs/));
+    expect(lines).toContainEqual(expect.stringMatching(/^not checked: .*own in 1 of 2 runs/));
   });
 
   it('stores one run of each warning', async () => {
@@ -122,7 +122,7 @@ describe('a hunt', () => {
 
   it('names the checks that --without-traces leaves out', async () => {
     const { lines } = await huntChecks([[QUIET]], {}, { traces: false });
-    expect(lines).toContainEqual(expect.stringMatching(/^not judged: own[^;]* in 1 of 1 run/));
+    expect(lines).toContainEqual(expect.stringMatching(/^not checked: own[^;]* in 1 of 1 run/));
   });
 });
 
@@ -135,7 +135,7 @@ inTurn(it)(
     const campaign = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, catalogue });
     const { record, folder } = campaign;
     const runs = record.runs.length + (record.replaced?.length ?? 0) + 1;
-    expect(linesOf(campaign)).toContain(`excused: bad-disk ${runs} times (“torn”)`);
+    expect(linesOf(campaign)).toContain(`not counted as violations: bad-disk ${runs} times (“torn”)`);
     for (const page of ['certificate.txt', 'certificate.html'])
       expect(read(folder, page)).toContain(`own, ${runs} times in ${runs} runs: `);
 

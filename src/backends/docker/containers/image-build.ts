@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { messageOf } from '../../../core/kernel/errors.js';
+import { announcingBuild } from '../../../core/modules/builds.js';
 import type { Engine } from '../engine/engine.js';
 import { followProgress } from '../engine/progress.js';
 import { BuildLog, type BuildStep } from './build-log.js';
@@ -75,7 +76,7 @@ export async function ensureBuilt(
   const tag = tagOf(build);
   if ((await imageId(engine, tag)) !== undefined) return tag;
   onProgress(`building the image ${tag}`);
-  await make(tag);
+  await announcingBuild(`building the Docker image ${tag}`, () => make(tag));
   await removeSuperseded(engine, build.name);
   return tag;
 }

@@ -1,4 +1,5 @@
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import { announcingBuild } from '../../../core/modules/builds.js';
 import { credentialsFor } from '../engine/credentials.js';
 import { type Engine, unlessMissing } from '../engine/engine.js';
 import { followProgress } from '../engine/progress.js';
@@ -30,7 +31,9 @@ export async function ensurePulled(
   onProgress(`pulling the image ${name}`);
   const { registry, auth, source } = await credentialsFor(name);
   try {
-    await followProgress(await engine.docker.pull(name, { ...(auth && { authconfig: auth }) }));
+    await announcingBuild(`pulling the Docker image ${name}`, async () =>
+      followProgress(await engine.docker.pull(name, { ...(auth && { authconfig: auth }) })),
+    );
     const id = await imageId(engine, name);
     if (id === undefined) throw new Error('the pull ended before the image was complete');
     return id;

@@ -26,12 +26,12 @@ afterEach(() => vi.unstubAllEnvs());
 describe('progress', () => {
   it('counts the time left down, and shows none once the estimate is old or withdrawn', () => {
     const { written, time, view } = screen({ isTTY: false });
-    view.expect({ spentMs: 0, leftMs: 60_000, isSettled: true });
-    for (time.ms = 0; time.ms <= 8000; time.ms += 4000) view.show('shrinking');
+    view.expect({ spentMs: 0, leftMs: 155_000, isSettled: true });
+    for (time.ms = 0; time.ms <= 20_000; time.ms += 10_000) view.show('shrinking');
     view.expect({ spentMs: 0, leftMs: 60_000, isSettled: true });
     view.expect({ spentMs: 0, leftMs: 60_000, isSettled: false });
     view.show('run 3');
-    expect(written).toEqual(['60 s left · shrinking\n', '55 s left · shrinking\n', 'shrinking\n', 'run 3\n']);
+    expect(written).toEqual(['3 min left · shrinking\n', '2 min left · shrinking\n', 'shrinking\n', 'run 3\n']);
   });
 
   it.each(['40 s left · ', '██░░ 2 h 10 min left · '])('is repeated without its "%s"', (start) => {
@@ -63,9 +63,9 @@ describe('progress', () => {
     expect(written.at(-1)).toBe('\r\u001b[2K');
   });
 
-  it('is a plain line every four seconds elsewhere', () => {
+  it('is a plain line every ten seconds elsewhere', () => {
     const { written, time, view } = screen({ isTTY: false });
-    for (time.ms = 0; time.ms < 12_000; time.ms += 200) view.update(PROGRESS);
+    for (time.ms = 0; time.ms < 30_000; time.ms += 200) view.update(PROGRESS);
     expect(written).toHaveLength(3);
     for (const text of written) expect(text).toMatch(/^[\x20-\x7e·]+\n$/u);
   });

@@ -49,7 +49,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(VALID, false, root)).toEqual([
       'valid: no violation in 2 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
       expect.stringMatching(/^Tested: \d+ operations/),
-      'not judged: idle in 1 of 2 runs',
+      'not checked: idle in 1 of 2 runs',
       expect.stringMatching(/^Report: \S+\/campaign\.html$/),
       '  It lists 2 things that this campaign could not test.',
     ]);
@@ -100,7 +100,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(VALID, true)).toEqual(
       expect.arrayContaining([
         'The runs reached everything.',
-        'not judged: idle in 1 of 2 runs',
+        'not checked: idle in 1 of 2 runs',
         'Not tested: byzantine on sim (no traitors)',
         `Repeat: ${VALID.command}`,
       ]),
@@ -112,7 +112,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf({ ...VALID, runs: VALID.runs.slice(1), leftOut: ['kill (give --durable)'], evidence })).toEqual(
       expect.arrayContaining([
         'No leader changed.',
-        'not judged: idle in 1 of 1 run',
+        'not checked: idle in 1 of 1 run',
         'Not tested: kill (give --durable)',
       ]),
     );
@@ -149,6 +149,60 @@ describe('the end of a campaign on the terminal', () => {
     const stored = { ...run, verdict: 'invalid', replay: 'npx --no assay replay r/shrunk/schedule.json' } as const;
     const screen = screenOf({ ...VALID, verdict: 'invalid', runs: [stored] }, false, join(root, 'campaign'));
     expect(screen).toContain(`  Replay: npx --no assay replay ${file}`);
+  });
+});
+
+describe('the end of a hunt on the terminal', () => {
+  const failure = {
+    rule: 'stuck',
+    checker: 'availability',
+    headline: '',
+    runs: 1,
+    firstRun: 1,
+    afterMs: 0,
+    smallest: { runId: 'whole', replay: '', options: stored.options },
+  };
+  const invalid: CampaignRecord = {
+    ...sampleHunt(stored),
+    search: { systemOptions: {}, operations: 9, faults: 0, spentMs: { shrinking: 5000 } },
+    hunt: { lastRun: 1, reached: [], leads: [], classics: { unplayed: [], impossible: [] } },
+    failures: [{ ...failure, story: { runId: 'small', replay: '', events: ['n1 restarts.'] } }],
+  };
+  const valid: Partial<CampaignRecord> = { verdict: 'valid', failures: [], tally: [] };
+  const unknown = (reason: 'harness' | 'undecided'): Partial<CampaignRecord> => ({
+    ...valid,
+    verdict: 'unknown',
+    tally: [{ verdict: 'unknown', role: 'drawn', reason, runs: 3, runIds: ['open'] }],
+  });
+
+  it('has the verdict, the bugs, what was tested and one next step, and the rest with --verbose', () => {
+    const screen = screenOf(invalid).join('\n');
+    expect(screen).toMatch(/^invalid: .*\nstuck .*\nTested: .*\nNext: [^\n]+\n[^\n]+$/s);
+    for (const label of ['Time:', 'Continue:', 'Explain:', 'Shrunk from:']) {
+      expect(screen).not.toContain(label);
+      expect(screenOf(invalid, true).join('\n')).toContain(label);
+    }
+  });
+
+  it.each<[string, Partial<CampaignRecord>]>([
+    ['assay debug small', {}],
+    ['assay shrink whole', { failures: [failure] }],
+    ['assay replay small', { backends: ['docker'] }],
+    ['assay hunt raft --resume results/campaign', valid],
+    ['assay merge results', { ...valid, shard: { index: 1, of: 2 } }],
+    ['assay doctor raft --backend sim', unknown('harness')],
+    ['assay replay open', unknown('undecided')],
+    ['--resume', { ...unknown('undecided'), finished: false }],
+    ['Next: Wait.', { ...unknown('undecided'), evidence: { verdict: 'unknown', summary: '', wayOut: 'Wait.' } }],
+  ])('advises "%s" where that fits', (advice, fields) => {
+    expect(screenOf({ ...invalid, ...fields }).at(-1)).toContain(advice);
+  });
+
+  it('names the uncounted libraries of several programs in one sentence', () => {
+    const limits = ['1 library (a)', '9 libraries (such as a, b)'].map((text) => `The count leaves out ${text}.`);
+    expect(screenOf({ ...invalid, functions: { durationUs: 0, functions: [], lacks: [], limits } })).toContain(
+      'The count leaves out libraries of 2 programs (such as a, b).',
+    );
   });
 });
 

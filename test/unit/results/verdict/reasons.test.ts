@@ -35,7 +35,7 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     expect(record.caveats?.counts).toContainEqual(
       expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
     );
-    expect(lines.find((line) => line.startsWith('excused:'))).toContain(reason);
+    expect(lines.find((line) => line.startsWith('not counted as violations:'))).toContain(reason);
   });
 
   it('does not cover its near miss', async () => {

@@ -1,0 +1,72 @@
+import { traitsByName } from '../../core/contracts/traits.js';
+import { pc } from '../../results/report/terminal-colours.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { nameOf } from '../../results/verdict/failure.js';
+import { decisiveVerdict } from '../../results/verdict/known.js';
+import { byCause } from '../../results/verdict/sightings.js';
+import { tallyOf } from '../../results/verdict/tally.js';
+import { systemWords } from '../../run/record/replay-command.js';
+import { debugCommand, pathWord, runWord, shrinkCommand } from './run-word.js';
+
+type Step = readonly [advice: string, command?: string | undefined];
+
+const READ_REPORT: Step = ['Open the report for the details.'];
+
+/**
+ * The last lines of a hunt: the one thing that its user should do now.
+ *
+ * @param resume the command that continues the hunt
+ */
+export function nextStepLines(record: CampaignRecord, results: string, resume: string | undefined): string[] {
+  const [advice, command] = nextStep(record, results, resume);
+  return ['', `${pc.bold('Next:')} ${advice}`, ...(command ? [`  ${command}`] : [])];
+}
+
+function nextStep(record: CampaignRecord, results: string, resume: string | undefined): Step {
+  const verdict = decisiveVerdict(record);
+  if (verdict === 'invalid') return afterViolation(record, results);
+  const doubt = verdict === 'unknown' ? afterUnknown(record, results) : undefined;
+  if (doubt) return doubt;
+  if (!record.finished) return ['Continue the hunt.', resume];
+  if (record.shard)
+    return ['Merge the results folders of all shards.', `npx --no assay merge ${pathWord(results)} OTHER_FOLDERS`];
+  return ['Search longer, because more runs may still find a bug.', resume];
+}
+
+function afterViolation(record: CampaignRecord, results: string): Step {
+  if (record.bugs) {
+    const bug = record.bugs.news.find(({ verdict, replay }) => verdict === 'invalid' && replay);
+    return bug ? [`Fix ${bug.name}, and then replay the bug to check your fix.`, bug.replay] : READ_REPORT;
+  }
+  const failure = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs)[0]?.failure;
+  const runId = (failure?.story ?? failure?.smallest)?.runId;
+  if (!failure || !runId) return READ_REPORT;
+  const [name, run] = [nameOf(failure), runWord(results, runId)];
+  const shrink = `Shrink ${name} to a few faults and operations.`;
+  // A program that behaves differently in each replay can be neither shrunk nor stopped at its violation.
+  if (!failure.divergence) {
+    if (runId === failure.smallest?.runId) return [shrink, shrinkCommand(failure, results, runId)];
+    if (failure.story?.isWhole && failure.story.isUnfinished) return [shrink, `npx --no assay shrink ${run}`];
+    if (record.backends.every((backend) => traitsByName(backend).replayable))
+      return [`Stop the replay at ${name}, and inspect the nodes.`, debugCommand(failure, results, runId)];
+  }
+  return [`Replay the run, to see whether ${name} occurs again.`, `npx --no assay replay ${run}`];
+}
+
+/** Undefined if the hunt only needs to go on. */
+function afterUnknown(record: CampaignRecord, results: string): Step | undefined {
+  const { system, search, backends, evidence, finished, bugs } = record;
+  const tally = tallyOf(record);
+  const [commonest] = tally.filter(({ reason }) => reason).sort((left, right) => right.runs - left.runs);
+  if (commonest?.reason === 'harness' && tally.every(({ verdict }) => verdict === 'unknown')) {
+    const words = systemWords({ system, systemOptions: search?.systemOptions ?? {} });
+    return ['Check the adapter step by step.', `npx --no assay doctor ${words} --backend ${backends[0]}`];
+  }
+  if (evidence?.wayOut) return [evidence.wayOut];
+  if (!finished) return undefined;
+  if (bugs?.verdict === 'unknown')
+    return ['Replay the stored bugs that are still undecided.', `npx --no assay replay ${pathWord(bugs.folder)}`];
+  const [runId] = commonest?.runIds ?? [];
+  const replay = runId ? `npx --no assay replay ${runWord(results, runId)}` : commonest?.first?.replay;
+  return replay ? ['Replay an inconclusive run, to see why it has no verdict.', replay] : READ_REPORT;
+}

@@ -1,0 +1,30 @@
+import { BroadcastChannel } from 'node:worker_threads';
+
+/** Any thread may be the first to need a build, and most callers have no progress line. So builds are broadcast. */
+const CHANNEL = 'assay-builds';
+
+interface BuildEvent {
+  /** A phrase such as "building the Docker image assay-etcd". */
+  readonly doing: string;
+  readonly isOver: boolean;
+}
+
+/** Performs a slow step whose result is cached, and reports its start and its end to {@link watchBuilds}. */
+export async function announcingBuild<T>(doing: string, build: () => Promise<T>): Promise<T> {
+  const channel = new BroadcastChannel(CHANNEL).unref();
+  channel.postMessage({ doing, isOver: false } satisfies BuildEvent);
+  try {
+    return await build();
+  } finally {
+    channel.postMessage({ doing, isOver: true } satisfies BuildEvent);
+    channel.close();
+  }
+}
+
+/** Listens to the builds of all threads of this process, until the returned function is called. */
+export function watchBuilds(listener: (event: BuildEvent) => void): () => void {
+  const channel = new BroadcastChannel(CHANNEL);
+  channel.onmessage = (message) => listener((message as { data: BuildEvent }).data);
+  channel.unref();
+  return () => channel.close();
+}
