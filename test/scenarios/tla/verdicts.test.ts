@@ -37,7 +37,7 @@ Returns == []<>(x = 2)\nNodes == Permutations(Node)`;
   it.each([
     ['SPECIFICATION Spec INVARIANT Low CONSTRAINT Above', /cut off every initial state/],
     ['SPECIFICATION Spec INVARIANT Low CONSTRAINT Zero', /cut off every step/],
-    ['INIT Init NEXT Never INVARIANT Low CHECK_DEADLOCK FALSE', /^No step of Never leaves the first state/],
+    ['INIT Init NEXT Never INVARIANT Low CHECK_DEADLOCK FALSE', /^No step of Never leaves the initial state/],
     ['SPECIFICATION Spec CHECK_DEADLOCK FALSE', /had nothing to check/],
     ['SPECIFICATION Spec PROPERTY Zero', /only in the initial states/],
     ['SPECIFICATION Spec PROPERTY Returns SYMMETRY Nodes', /symmetry during liveness checking/],

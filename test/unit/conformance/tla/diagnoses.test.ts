@@ -121,7 +121,7 @@ describe('a search without an error', () => {
     [{ cutSteps: 1, hasLiveness: false }, 3, 'valid', /^Served holds/],
     [{ cutSteps: 1 }, 3, 'unknown', /^The constraint Bound cut off 1 step. So liveness/],
     [{ firstStates: 0, steps: 0 }, 0, 'unknown', /^Init allows no state/],
-    [{ steps: 0 }, 1, 'unknown', /^No step of Next leaves the first state/],
+    [{ steps: 0 }, 1, 'unknown', /^No step of Next leaves the initial state/],
     [{ hasBehaviours: false, assumptions: 1 }, 0, 'unknown', /names no behaviour/],
   ])('with %j and %i states is %s', (scope, distinct, verdict, summary) => {
     const found = resultOfSuccess({ ...whole, ...scope }, modelOf('Turns'), distinct, result);

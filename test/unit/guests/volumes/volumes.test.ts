@@ -279,7 +279,7 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
       { n1: lock('/var/data/db'), reader: lock('/theirs/db') },
     ],
     [
-      'the `files` of two have conf in the volume v, but one has another',
+      'the `files` of two have conf in the volume v, but one has a different file at that path',
       { n1: {}, one: giving('1'), two: { ...giving('2'), dependsOn: { one: 'started' } } },
       {},
     ],
