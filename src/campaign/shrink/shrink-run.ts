@@ -260,11 +260,11 @@ export function whyGivenUp(
   const { options, record } = best;
   if (record.options.recoveryMs !== options.recoveryMs) {
     const waited = formatDuration(usFromMs(record.options.recoveryMs));
-    return `Shrinking gave up before it had confirmed its smallest run, which got only ${waited} to recover. A replay allows the full recovery time.`;
+    return `Shrinking stopped before it had confirmed its smallest run, which got only ${waited} to recover. A replay allows the full recovery time.`;
   }
   if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;
-  return `Shrinking gave up at ${left}: ${why === 'budget' ? 'its budget ended' : 'the smaller runs did not fail'}.`;
+  return `Shrinking stopped early at ${left}: ${why === 'budget' ? 'its budget ended' : 'the smaller runs did not fail'}.`;
 }
 
 /** Returns the command that repeats a run without a folder. If the run has a schedule, writes that to the file. */
