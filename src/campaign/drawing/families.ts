@@ -89,7 +89,19 @@ export interface Cluster {
 /** A node meets another fault while it gets a snapshot. Such an episode needs a run with short logs. */
 const SNAPSHOTS = [...SETBACKS, ...JOINS, ...times(4, HELD_LAGGARD)];
 
-/** Everything that is drawn for a cluster. The README says why each family is here. */
+/**
+ * Everything that is drawn for a cluster. The README says why each family is here. A short hunt misses these known bugs
+ * without their family:
+ *
+ * - new leaders: `lease-not-dropped-on-transfer`
+ * - splits: `snap-chunk-offset-restart`
+ * - laggards: `member-promote-lagging-learner`
+ * - meetings: `read-dirty-applied-at-append`
+ * - failing disks: `storage-no-checksum`
+ * - setbacks: `snap-nonatomic-install-crash`
+ *
+ * A family for one kind of cluster has a weight in the hundreds, so that it gets a large share of that cluster's runs.
+ */
 // biome-ignore format: a table
 export const FAMILIES: readonly Family[] = [
   // Faults that a run mixes.
