@@ -2,5 +2,7 @@
 export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     binary: 'guide',
+    'changes-of-members': 'membership-changes-in-a-trace',
+    'nodes-that-are-no-servers': 'nodes-that-are-not-servers',
   }),
 );

@@ -1,15 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { readManual } from '../../../src/cli/docs/manual.js';
+import { findTopics, readManual } from '../../../src/cli/docs/manual.js';
 import { withOptions } from '../../../src/core/contracts/adapter/by-options.js';
 import { unreadFields } from '../../../src/core/contracts/adapter/complete-system.js';
-import { COMMAND_FIELDS, GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from '../../../src/core/contracts/adapter/fields.js';
+import {
+  COMMAND_FIELDS,
+  COMPANION_FIELDS,
+  GROUPS,
+  NODE_FIELDS,
+  SYSTEM_FIELDS,
+} from '../../../src/core/contracts/adapter/fields.js';
 import type { ContainerNode } from '../../../src/core/contracts/system.js';
 import paxos from '../../../src/manual/examples/paxos/paxos.js';
 import * as plugin from '../../../src/systems/plugin/index.js';
 import { REGISTERS } from '../../support/short-adapters.js';
 
 const { defineSystem, z } = plugin;
-const chapters = readManual().filter(({ kind }) => kind === 'chapter');
+const manual = readManual();
+const chapters = manual.filter(({ kind }) => kind === 'chapter');
 const adapter = chapters.find(({ names }) => names.includes('adapter'))?.text ?? '';
 const OF_SYSTEM = { ...SYSTEM_FIELDS, ...GROUPS.promises };
 
@@ -80,5 +87,27 @@ describe("the manual's examples of an adapter's fields", () => {
     );
     expect(source).toContain('defineSystem');
     expect(source.split('\n').length).toBeLessThanOrEqual(15);
+  });
+});
+
+describe('assay docs', () => {
+  const isInAdapterChapter = (name: string) => findTopics(manual, name).some(({ text }) => adapter.includes(text));
+
+  it('explains every field of an adapter that is meant for users', () => {
+    const groups = [OF_SYSTEM, ...Object.values(NODE_FIELDS), COMMAND_FIELDS, COMPANION_FIELDS];
+    const fields = new Set(groups.flatMap((group) => Object.keys(group)));
+    const ofAssay = ['traceSpecification', 'mutants'];
+    const tutorials = ['specification', 'image'];
+    expect([...fields].filter((name) => !isInAdapterChapter(name))).toEqual([...ofAssay, ...tutorials]);
+  });
+
+  it.each([
+    ['httpClient', 'parses the body as JSON only if'],
+    ['lineClient', 'lineClient(context'],
+    ['connectedClient', 'connectedClient(context'],
+    ['failoverClient', 'failoverClient(context'],
+    ['refusals', "refusals: ['empty']"],
+  ])('explains %s', (name, words) => {
+    expect(findTopics(manual, name).map(({ text }) => text)).toContainEqual(expect.stringContaining(words));
   });
 });
