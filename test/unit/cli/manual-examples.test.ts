@@ -50,7 +50,8 @@ function systemWith(example: string) {
   const name = fieldOf(example);
   const ofNode = name in NODE_FIELDS.container ? fields : { command: { command: 'server', ...fields } };
   const given = name in OF_SYSTEM ? fields : { node: { ...REGISTERS.node, ...ofNode } };
-  return defineSystem({ ...REGISTERS, options, ...given } as never);
+  const needed = name === 'changeMembership' ? { status: async () => ({ up: true }) } : {};
+  return defineSystem({ ...REGISTERS, options, ...needed, ...given } as never);
 }
 
 describe("the manual's examples of an adapter's fields", () => {
