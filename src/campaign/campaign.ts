@@ -376,7 +376,8 @@ class Loop {
     const { known, hunt, search } = this.record;
     const mayKnow = (known?.failures.length ?? 0) > 0 || (hunt !== undefined && !this.environment.failFast);
     if (!mayKnow) return undefined;
-    return search?.without?.includes('kill') ? 'as-it-is' : 'restarting';
+    const mayKill = search?.nemeses?.some(({ name }) => name === 'kill' || name === 'power') ?? true;
+    return !mayKill || search?.without?.includes('kill') ? 'as-it-is' : 'restarting';
   }
 
   private tell({ failures, headline, steps }: Violation, request: RunRequest): void {

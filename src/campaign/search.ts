@@ -16,7 +16,7 @@ import { copyRun } from '../results/store/copy-run.js';
 import { readCampaign } from '../results/store/open-campaign.js';
 import { parseRecord } from '../results/store/parse-record.js';
 import type { ResultKind, ResultsStore, RunFolder } from '../results/store/results.js';
-import { type ChosenWorkload, searchSchema } from '../results/store/strategy-states.js';
+import { type ChosenNemesis, type ChosenWorkload, searchSchema } from '../results/store/strategy-states.js';
 import { byVerdict, runsIn } from '../results/verdict/tally.js';
 import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { usersSystem } from '../run/catalogue/namesakes.js';
@@ -40,6 +40,8 @@ export interface SearchOptions {
   readonly workload?: ChosenWorkload | undefined;
   /** Hunts only. If false, runs are judged as if the system recorded no traces. */
   readonly traces?: boolean | undefined;
+  /** Hunts only: the only nemeses of all runs, with the options that stay fixed. Default: any. */
+  readonly nemeses?: readonly ChosenNemesis[] | undefined;
   /** Hunts only: nemeses, kinds of fault and kinds of damage to exclude from all runs. */
   readonly without?: readonly string[] | undefined;
   /** Hunts of guests only: the number of traitors, whatever the system promises. */
@@ -70,6 +72,7 @@ export function searchFrame(
     seed,
     backend,
     workload,
+    nemeses,
     without,
     withTraitors,
     posixDisk,
@@ -116,6 +119,7 @@ export function searchFrame(
       systemOptions,
       nodes,
       ...(workload && { workload }),
+      ...(nemeses && { nemeses: [...nemeses] }),
       ...(without && { without: [...without] }),
       ...(withTraitors && { withTraitors }),
       ...(posixDisk && { posixDisk }),
@@ -229,6 +233,7 @@ export function earlierSearch(
     ]),
     ['--nodes', given.nodes, record.search?.nodes],
     ['--workload', JSON.stringify(given.workload), JSON.stringify(record.search?.workload)],
+    ['--nemesis', JSON.stringify(given.nemeses), JSON.stringify(record.search?.nemeses)],
     ['--without', given.without?.join(), record.search?.without?.join()],
     ['--with-traitors', given.withTraitors, record.search?.withTraitors],
     ['--posix-disk', given.posixDisk, record.search?.posixDisk],

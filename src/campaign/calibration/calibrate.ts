@@ -27,6 +27,8 @@ export interface Chosen extends Partial<Pick<RunOptions, 'rate' | 'operationTime
   readonly startTimeoutMs?: number | undefined;
   readonly nodeClients?: number | undefined;
   readonly calibration?: Calibration | undefined;
+  /** Whether the run may use this nemesis. Default: any. */
+  readonly allows?: (nemesis: string) => boolean;
 }
 
 /**
@@ -101,7 +103,9 @@ export class Calibrator {
     const step = { after: 'calm', duration: '100ms' };
     const cut = { name: 'partition', options: { shape: 'isolate-leader', ...step, until: 'served' } };
     const kill = { name: 'kill', options: { target: 'one', ...step } };
-    const specs = [cut, kill].filter(({ name }) => isBuiltInNemesis(name, catalogue));
+    const specs = [cut, kill].filter(
+      ({ name }) => isBuiltInNemesis(name, catalogue) && this.chosen.allows?.(name) !== false,
+    );
     const plan = await planRun({ ...like, nemeses: specs.map((spec) => ({ ...spec, ifPossible: true })) }, catalogue);
     const hasLeader = !isLeaderless(plan) && like.nodes > 2;
     const nemeses = plan.options.nemeses

@@ -251,7 +251,8 @@ function fitted(
   // These keep the cluster busy for as long as they last, or are the background for other faults.
   const staysNew =
     nemesis.name === 'packet' || options.kind === 'slow' || options.shape === 'funnel' || 'follow' in options;
-  const durationMs = Math.min(msOf(options.duration), lengthMs, staysNew ? lengthMs : faultMs);
+  const wishedMs = options.duration === 'any' ? faultMs : msOf(options.duration);
+  const durationMs = Math.min(wishedMs, lengthMs, staysNew ? lengthMs : faultMs);
   const intervalMs = Math.min(msOf(options.interval), pauseMs);
   const rounds = within({ from: 1, to: MOST_ROUNDS }, Math.round(lengthMs / (durationMs + intervalMs)));
   const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };

@@ -1,10 +1,11 @@
 import { Random } from '../../core/kernel/random.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { isScripted } from './chosen-nemeses.js';
 import { ALL_CLASSICS, type Classic } from './classics.js';
 import { type ClusterKind, kindOf, MANNERS } from './cluster-kinds.js';
 import type { Within } from './draw-episodes.js';
-import { type Cluster, FAMILIES, type Family, type Need, onlyFamily, schedulesOf } from './families.js';
+import { type Cluster, type Family, familiesWith, type Need, onlyFamily, schedulesOf } from './families.js';
 import { again, changed, type Drawn, drawWorkload, freshRun, type Outline, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
 import type { DirectedSchedule } from './schedules/notation.js';
@@ -36,7 +37,7 @@ export class RunDrawer {
   constructor(
     quarry: Quarry,
     catalogue: Catalogue,
-    readonly families = FAMILIES,
+    readonly families = familiesWith(quarry.nemeses),
   ) {
     this.kind = kindOf(quarry, catalogue);
     this.target = new Target(quarry, catalogue, MANNERS[this.kind].scaleFor);
@@ -61,6 +62,7 @@ export class RunDrawer {
 
   /** The classics that this cluster can have, each with only its first possible schedule. */
   async possibleClassics(): Promise<Classic[]> {
+    if (isScripted(this.target.quarry.nemeses)) return [];
     const cluster = await this.clusterOf(this.target.plain(0));
     const possible: Classic[] = [];
     for (const classic of ALL_CLASSICS.filter(({ needs }) => needs.every(cluster.has))) {

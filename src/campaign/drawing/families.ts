@@ -1,7 +1,9 @@
 import type { Random } from '../../core/kernel/random.js';
+import type { ChosenNemesis } from '../../results/store/strategy-states.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { isScripted } from './chosen-nemeses.js';
 import type { PossibleRuns } from './possible-runs.js';
-import { withAnyOptions } from './schedules/any-nemesis.js';
+import { chosenSchedules, withAnyOptions } from './schedules/any-nemesis.js';
 import { CONTESTED_TERMS, RIVAL_CANDIDATES } from './schedules/contested.js';
 import { CRASHES, LOST_VOTES } from './schedules/crashes.js';
 import { FAILED_WRITES } from './schedules/failed-writes.js';
@@ -155,6 +157,15 @@ export function schedulesOf({ schedules }: Family, cluster: Cluster, random: Ran
 /** A table in which every run takes one of these schedules. */
 export function onlyFamily(schedules: readonly DirectedSchedule[]): readonly Family[] {
   return [{ name: 'given', weight: 1, needs: [], schedules }];
+}
+
+/** The table for `hunt --nemesis`. The other families count as far as the list allows their schedules. */
+export function familiesWith(chosen: readonly ChosenNemesis[] | undefined): readonly Family[] {
+  if (!chosen) return FAMILIES;
+  const schedules: Family['schedules'] = ({ possible }, random) =>
+    chosenSchedules(chosen, possible.target.catalogue, random);
+  const own: Family = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true, isFrequent: true };
+  return isScripted(chosen) ? [own] : [...FAMILIES, own];
 }
 
 function nemeses(which: 'built-in' | 'other'): Family['schedules'] {

@@ -8,6 +8,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
+import { entryFor } from './chosen-nemeses.js';
 import { damageChoices } from './left-out.js';
 import { drawLives } from './lives.js';
 import { acceptedBy, asMs, between, drawable, drawOptions, msOf, NEAR_DEFAULT, type Spread } from './option-space.js';
@@ -166,7 +167,8 @@ export function drawFaults(
     const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
     const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${place}`));
-    return { name, options: { ...options, ...jump, ...damage, ...breaks }, ifPossible: true };
+    const given = entryFor(nemesis, target.quarry.nemeses)?.options;
+    return { name, options: { ...options, ...jump, ...damage, ...breaks, ...given }, ifPossible: true };
   });
   return { nemeses, neededMs };
 }

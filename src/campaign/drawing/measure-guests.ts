@@ -8,6 +8,7 @@ import { performTrial } from '../../run/trial.js';
 import { longEnough } from '../calibration/calibrate.js';
 import type { CampaignEnvironment } from '../environment.js';
 import { TimingMeter } from '../observers/timing.js';
+import { isUnrestricted } from './chosen-nemeses.js';
 import type { RunDrawer } from './draw-run.js';
 import { changed } from './fresh-run.js';
 import type { Drawing } from './possible-runs.js';
@@ -45,7 +46,9 @@ export interface Measurement {
 export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {
   const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
   const measuring = {
-    nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }],
+    nemeses: isUnrestricted('partition', drawer.target.quarry.nemeses)
+      ? [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }]
+      : [],
     timeLimitMs: 20_000 / haste,
     rate: 25 * haste,
     // Enough clients that one is free even while all the others wait for the former leader.
@@ -54,7 +57,7 @@ export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): 
   };
   const drawing: Drawing = async (random) =>
     changed(await drawer.fresh(random, { families: [], hasDefaults: true }), measuring);
-  // Only a partition shows how long an election takes, so this run has one even if the user excluded partitions.
+  // Only a partition shows how long an election takes, so this run has one even with `--without partition`.
   return (await (await drawer.possible()).first(seed, drawing, [])).run;
 }
 
@@ -86,7 +89,7 @@ export async function measureGuests(
     const meter = new TimingMeter();
     const fromMs = budget?.spentMs() ?? 0;
     const record = await performTrial(options, { ...environment, onEvent: meter.onEvent });
-    const timing = timingOf(meter.calibration(), drawer.target.declaresNoLeader(options));
+    const timing = timingOf(drawer.target.credible(meter.calibration()), drawer.target.declaresNoLeader(options));
     const failing = record.verdict === 'invalid' || record.error ? options : undefined;
     const { ok, fail, info } = record.counts;
     const cost = {

@@ -8,6 +8,7 @@ import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { isOfAudit } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { evenClients } from '../even-clients.js';
+import { isUnrestricted, withChosenOnly } from './chosen-nemeses.js';
 import { changed, type Drawn } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
 import type { DirectedNemesis, DirectedSchedule } from './schedules/notation.js';
@@ -44,9 +45,10 @@ export class PossibleRuns {
     const { without = [] } = quarry;
     const planned = (run: RunOptions) => planRun(run, catalogue).catch(() => undefined);
     const kinds: FaultKind[] = [];
-    for (const name of catalogue.nemeses.keys()) {
+    const all = [...catalogue.nemeses.keys()].map((name) => ({ name, options: {} }));
+    for (const { name, options } of quarry.nemeses ?? all) {
       if (without.includes(name)) continue;
-      const plan = await planned({ ...target.plain(0), nemeses: [{ name, options: {}, ifPossible: true }] });
+      const plan = await planned({ ...target.plain(0), nemeses: [{ name, options, ifPossible: true }] });
       const own = plan?.nemeses[0]?.kinds ?? [];
       if (own.includes('byzantine') && getsNoTwins(target, target.mostFaulty())) continue;
       kinds.push(...own.filter((kind) => !without.includes(kind)));
@@ -125,7 +127,10 @@ export class PossibleRuns {
    */
   async tolerable(given: RunOptions, without = this.target.quarry.without ?? []): Promise<RunOptions | undefined> {
     const { system, catalogue } = this.target;
-    const { mostFaulty: _earlier, ...aimed } = this.target.hasNoLeader(given) ? withoutLeader(given, catalogue) : given;
+    const { nemeses: chosen } = this.target.quarry;
+    const { mostFaulty: _earlier, ...aimed } = withChosenOnly(given, chosen, (run) =>
+      this.target.hasNoLeader(run) ? withoutLeader(run, catalogue) : run,
+    );
     try {
       const mostFaulty = this.target.mostFaulty(aimed);
       const run = { ...aimed, ...(mostFaulty !== undefined && { mostFaulty }) };
@@ -148,7 +153,7 @@ export class PossibleRuns {
       const concurrency = Math.min(clients, this.mostClients(systemOptions, run.operationTimeoutMs));
       // Healing a majority first cuts off the rest.
       const { heal: _, ...withoutHeal } = run;
-      const mayCut = !avoids('cut') && !spared.has('partition');
+      const mayCut = !avoids('cut') && !spared.has('partition') && isUnrestricted('partition', chosen);
       return { ...(mayCut ? run : withoutHeal), concurrency, nemeses: left.map(({ spec }) => spec) };
     } catch (error) {
       // Drawing again cannot help if a plugin is broken or the Docker engine is missing.
@@ -157,19 +162,26 @@ export class PossibleRuns {
     }
   }
 
-  /** Adds the last resort of a simulated run, if the system and the user allow partitions. */
+  /** Adds the last resort of a simulated run, if the system and the user allow a fault that can serve as one. */
   async withEvidence(run: RunOptions): Promise<RunOptions> {
-    if (!isBuiltInNemesis('partition', this.target.catalogue) || !(await this.allows('partition'))) return run;
-    return (await this.tolerable(withLastResort(run, this.target.hasNoLeader(run)))) ?? run;
+    const { catalogue, quarry } = this.target;
+    for (const name of quarry.nemeses ? ['partition', 'pause', 'kill', 'power'] : ['partition']) {
+      if (!isBuiltInNemesis(name, catalogue) || !(await this.allows(name))) continue;
+      const longer = await this.tolerable(withLastResort(run, this.target.hasNoLeader(run), name));
+      if (longer && (!quarry.nemeses || longer.nemeses.length > run.nemeses.length)) return longer;
+    }
+    return run;
   }
 
   /** Whether the run has a leader that others can replace, and the user and the system allow partitions. */
   async mayCutLeader(run: RunOptions): Promise<boolean> {
     if (run.nodes < 3 || this.target.hasNoLeader(run)) return false;
+    if (!isUnrestricted('partition', this.target.quarry.nemeses)) return false;
     return this.keeps(run, { name: 'partition', options: {}, ifPossible: true });
   }
 
-  private async ask(nemesis: Nemesis): Promise<boolean> {
+  /** Like {@link allows}, but with all options, and not cached. */
+  async ask(nemesis: Nemesis): Promise<boolean> {
     for (const base of this.bases) if (await this.keeps(base, nemesis)) return true;
     // If the plain run is impossible for another reason, that says nothing about the nemesis. The first draw reports it.
     const { catalogue, quarry } = this.target;

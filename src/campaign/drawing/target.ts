@@ -12,6 +12,7 @@ import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
 import { mostFaultyFor } from '../../run/plan/most-faulty.js';
 import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
 import type { SearchOptions } from '../search.js';
+import { isUnrestricted } from './chosen-nemeses.js';
 import type { Scale } from './scales.js';
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
@@ -76,6 +77,12 @@ export class Target {
   /** Scales all further runs to these figures as they are. */
   calibrate(calibration: Calibration): void {
     this.scale = this.scaleFor(calibration);
+  }
+
+  /** A run without a partition measures a leaderless system. That says nothing if the user has ruled partitions out. */
+  credible(measured: Calibration): Calibration {
+    const { leaderless: _, ...figures } = measured;
+    return isUnrestricted('partition', this.quarry.nemeses) ? measured : figures;
   }
 
   /** A run without faults, with the defaults of the system and its main workload. */

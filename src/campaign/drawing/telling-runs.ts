@@ -40,12 +40,15 @@ export function withoutIdleCues(run: RunOptions, catalogue: Catalogue): RunOptio
  * Adds a fallback fault, so that the run yields evidence. Many faults block all clients or leave the leader untouched.
  * If all of the run's faults did, the fallback cuts off one node at the end, until the others have served. That also
  * exposes any damage from the earlier faults.
+ *
+ * @param name the nemesis that takes the node away
  */
-export function withLastResort(run: RunOptions, isLeaderless: boolean): RunOptions {
+export function withLastResort(run: RunOptions, isLeaderless: boolean, name = 'partition'): RunOptions {
   if (run.nodes < LEAST_NODES || run.nemeses.length === 0) return run;
   const shape = isLeaderless ? 'isolate-one' : 'isolate-leader';
-  const options = { shape, after: 'rounds', until: 'evidence', duration: '1ms', interval: '1ms' };
-  return { ...run, nemeses: [...run.nemeses, { name: 'partition', options, ifPossible: true }] };
+  const victim = name === 'partition' ? { shape } : { target: isLeaderless ? 'one' : 'leader' };
+  const options = { ...victim, after: 'rounds', until: 'evidence', duration: '1ms', interval: '1ms' };
+  return { ...run, nemeses: [...run.nemeses, { name, options, ifPossible: true }] };
 }
 
 function isLastResort({ options }: Spec): boolean {

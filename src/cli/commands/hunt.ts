@@ -11,6 +11,7 @@ import { mostWaitingRuns } from '../../run/machine/headroom.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { bugsFlag, workloadFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';
+import { parsePluginSpecs } from '../flags/parse-plugins.js';
 import { addSearchFlags, chosenSearch, type SearchFlags } from '../flags/search-flags.js';
 import { choiceFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
@@ -27,6 +28,10 @@ export function addHunt(program: Command, session: Session): void {
       BACKEND_NAMES,
     ),
     workloadFlag(),
+    new Option(
+      '--nemesis <names>',
+      'inject only these faults, such as partition:shape=bridge,kill; options that you do not set vary (default: all nemeses, including your own)',
+    ).argParser((text) => parsePluginSpecs('nemesis', text)),
     calibrationFlag(),
     startTimeoutFlag('from the calibration'),
     new Option(

@@ -4,7 +4,7 @@ import type { ExploreOptions } from '../../campaign/strategies/explore/explore.j
 import type { System } from '../../core/contracts/system.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { ChosenWorkload } from '../../results/store/strategy-states.js';
+import type { ChosenNemesis, ChosenWorkload } from '../../results/store/strategy-states.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { addCampaignFlags, type CampaignFlags, knownFlag, requireSameShards } from './campaign-flags.js';
 import { limitsOf } from './campaign-limits.js';
@@ -21,6 +21,7 @@ export interface SearchFlags extends CampaignFlags {
   /** Hunts only. */
   readonly backend?: string;
   readonly workload?: ChosenWorkload;
+  readonly nemesis?: readonly ChosenNemesis[];
   readonly without?: readonly string[];
   readonly withTraitors?: number;
   readonly posixDisk?: boolean;
@@ -73,6 +74,7 @@ export function chosenSearch(
     backend,
     workload,
     traces,
+    nemeses: flags.nemesis,
     without: flags.without,
     withTraitors: flags.withTraitors,
     posixDisk: flags.posixDisk,

@@ -1,3 +1,4 @@
+import { isUnrestricted } from '../../campaign/drawing/chosen-nemeses.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
@@ -66,6 +67,13 @@ function afterUnknown(record: CampaignRecord, results: string): Step | undefined
   if (!finished) return undefined;
   if (bugs?.verdict === 'unknown')
     return ['Replay the stored bugs that are still undecided.', `npx --no assay replay ${pathWord(bugs.folder)}`];
+  if (
+    !['pause', 'partition'].some((name) => isUnrestricted(name, search?.nemeses)) &&
+    commonest?.reason === 'thin-evidence'
+  )
+    return [
+      'Add `pause` or `partition`, without options, to the list of nemeses, so that runs can force a leader change.',
+    ];
   const [runId] = commonest?.runIds ?? [];
   const replay = runId ? `npx --no assay replay ${runWord(results, runId)}` : commonest?.first?.replay;
   return replay ? ['Replay an inconclusive run, to see why it has no verdict.', replay] : READ_REPORT;

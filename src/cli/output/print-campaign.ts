@@ -146,6 +146,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ),
     ...(isHunt ? [...describeHunted(record), ...coverage, verbose && describeTimeSpent(record.search?.spentMs)] : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
+    ownNemesesLine(record, system),
     ...caveatLines(record, place),
     ...byReason(untested).map((text) => `Not tested: ${text}`),
     !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
@@ -163,6 +164,15 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ...(isHunt ? nextStepLines(record, results, continuation) : []),
   ];
   print(lines);
+}
+
+/** How many runs of a hunt had each of the user's nemeses. */
+function ownNemesesLine(record: CampaignRecord, system: System | undefined): Line {
+  const own = Object.entries(record.search?.ownNemeses ?? {});
+  const shares = own.map(([name, runs]) => `${name} in ${grouped(runs)} of ${count(runsIn(tallyOf(record)), 'run')}`);
+  const [unused] = own.find(([, runs]) => runs === 0) ?? [];
+  const advice = unused ? ` To use ${unused} alone, pass --${ownFlagName('nemesis', system)} ${unused}.` : '';
+  return own.length > 0 && `Your nemeses: ${shares.join('; ')}.${advice}`;
 }
 
 /** Names the entries of the offered file that no line has named, so that nobody accepts a failure unseen. */

@@ -26,6 +26,10 @@ export const searchSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   nodes: z.number().int().optional(),
   workload: chosenWorkloadSchema.optional(),
+  /** Hunts only: `--nemesis`. */
+  nemeses: z.array(chosenWorkloadSchema).optional(),
+  /** Hunts only: for each of the user's nemeses that the hunt may use, the number of runs that had it. */
+  ownNemeses: z.record(z.string(), natural).optional(),
   /** Hunts only: `--without`, `--with-traitors` and `--posix-disk`. */
   without: z.array(z.string()).optional(),
   withTraitors: natural.optional(),
@@ -211,6 +215,7 @@ export const proofStateSchema = z.object({
 });
 
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;
+export type ChosenNemesis = ChosenWorkload;
 export type ClassicsState = z.infer<typeof classicsSchema>;
 export type HuntState = z.infer<typeof huntStateSchema>;
 export type ExplorationState = z.infer<typeof explorationStateSchema>;

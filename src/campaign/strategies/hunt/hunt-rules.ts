@@ -28,8 +28,8 @@ export const HUNT_RULES: Rules = {
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
-    // operations succeed, by design.
-    const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
+    // operations succeed, by design. With `--nemesis`, a run may lack the last resort that would complete its evidence.
+    const leastValid = (state?.timing && state.programHash === undefined) || search?.nemeses ? 0.3 : 0.5;
     const hasFailed = record.bugs ? hasUnacceptedBug(record.bugs) : record.failures?.length;
     const lack = finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record)) : undefined;
     const evidence = lack && { ...lack, summary: `${lack.summary} ${summary}` };

@@ -1,6 +1,7 @@
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
+import { withChosenOnly } from '../../drawing/chosen-nemeses.js';
 import { placeInTable } from '../../drawing/swarm.js';
 import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
@@ -56,7 +57,14 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
       if (!environment.budget.hasTime()) return undefined;
       const [run = before, ...later] = made;
       const next = await (cluster.after ? cluster.after(run, later) : nextContinuation(hunt, number, run, later));
-      return next && { ...first, ...next, title: `${first.title}, ${next.title}` };
+      return (
+        next && {
+          ...first,
+          ...next,
+          options: withChosenOnly(next.options, options.nemeses),
+          title: `${first.title}, ${next.title}`,
+        }
+      );
     };
   }
 
@@ -73,7 +81,9 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
       plays: (names) => classics.expect(number, names),
     });
     const whole = classics.isPlayedIn(number) && { playsAllEpisodes: true };
-    return { ...USUAL_REQUEST, title: `run ${number}`, number, traces: state.traces, ...whole, ...asked };
+    // Fitting a run to the budget may have changed times that the user gave.
+    const run = withChosenOnly(asked.options, options.nemeses);
+    return { ...USUAL_REQUEST, title: `run ${number}`, number, traces: state.traces, ...whole, ...asked, options: run };
   }
 
   function learn(number: number, [run, ...later]: readonly RunSummary[]): void {
@@ -81,6 +91,10 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
     if (!run) return;
     errorsInARow = run.stoppedBy === 'harness' ? errorsInARow + 1 : 0;
     hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
+    const own = record.search?.ownNemeses ?? {};
+    for (const [name, runs] of Object.entries(own))
+      own[name] =
+        runs + [run, ...later].filter((each) => each.options.nemeses.some((nemesis) => nemesis.name === name)).length;
     cluster.learn?.(run, record, later);
     classics.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
     lessons.learn(number, run);

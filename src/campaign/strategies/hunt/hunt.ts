@@ -2,16 +2,16 @@ import { untestedWithoutStatus } from '../../../core/contracts/system.js';
 import { TEST_COMMANDS } from '../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { calibrationText } from '../../../results/store/calibration.js';
-import { findSystem } from '../../../run/catalogue/catalogue.js';
+import { findSystem, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { asWritten } from '../../../run/catalogue/parse-options.js';
-import { type Flag, withOptions } from '../../../run/record/replay-command.js';
+import { type Flag, ownFlagName, withOptions } from '../../../run/record/replay-command.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { unplayedClassics } from '../../drawing/classics.js';
 import { hasCommands, hasCostlyStart } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
-import { FAMILIES } from '../../drawing/families.js';
+import { FAMILIES, familiesWith } from '../../drawing/families.js';
 import { requireFaultNames, requireTraitors, sparedBy } from '../../drawing/left-out.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { withBudget } from '../../time-budget.js';
@@ -22,6 +22,7 @@ import { references, untraced } from './clusters/references.js';
 import { simulatedServers } from './clusters/simulated-servers.js';
 import { testCommands } from './clusters/test-commands.js';
 import { huntStrategy } from './hunt-strategy.js';
+import { requireNemeses } from './require-nemeses.js';
 
 const CLUSTERS = {
   references,
@@ -49,18 +50,21 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   }
   const system = findSystem(options, catalogue);
   const systemOptions = asWritten(system.options, options.systemOptions);
-  const { without = [] } = options;
+  const { without = [], nemeses } = options;
   requireFaultNames(without, catalogue);
   const quarry = { ...options, systemOptions };
   const hasClients = !hasCommands(quarry, catalogue);
   const episodes = hasClients && (await hasCostlyStart(quarry, catalogue));
-  const drawer = new RunDrawer({ ...quarry, episodes }, catalogue, families);
+  const drawer = new RunDrawer({ ...quarry, episodes }, catalogue, nemeses ? familiesWith(nemeses) : families);
+  await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   if (hasClients) await drawer.firstPossible(options.seed);
   const { backend } = drawer.target;
   const flags: Flag[] = [['backend', backend]];
   if (options.workload) flags.push(['workload', withOptions(options.workload.name, options.workload.options)]);
   if (options.traces === false) flags.push(['without-traces']);
+  const list = nemeses && (nemeses.map((each) => withOptions(each.name, each.options)).join(',') || 'none');
+  if (list) flags.push(['nemesis', list]);
   if (without.length > 0) flags.push(['without', without.join(',')]);
   if (options.withTraitors) flags.push(['with-traitors', String(options.withTraitors)]);
   if (options.posixDisk) flags.push(['posix-disk']);
@@ -72,6 +76,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const classics = hasClients && families === FAMILIES && { classics: unplayedClassics(hasTwins) };
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...classics };
   const unwanted = without.map((name) => `${name} (left out by --without)`);
+  if (list) unwanted.push(`other faults (left out by --${ownFlagName('nemesis', system)} ${list})`);
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await sparedBy(drawer.target))])];
@@ -79,6 +84,11 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const begun = { options, environment, drawer, state, shards };
   const cluster = await CLUSTERS[drawer.kind](begun);
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
+  const own = (nemeses?.map(({ name }) => name) ?? [...catalogue.nemeses.keys()]).filter(
+    (name) => !isBuiltInNemesis(name, catalogue) && !without.includes(name),
+  );
+  if (record.search && own.length > 0)
+    record.search.ownNemeses = { ...Object.fromEntries(own.map((name) => [name, 0])), ...record.search.ownNemeses };
   record.command = withCalibration(record.command, record, catalogue);
   return runCampaign(folder, record, huntStrategy(begun, cluster, record), environment);
 }

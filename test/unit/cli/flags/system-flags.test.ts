@@ -5,6 +5,7 @@ import { Command } from 'commander';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { addCertify } from '../../../../src/cli/commands/certify.js';
+import { addHunt } from '../../../../src/cli/commands/hunt.js';
 import { addRun } from '../../../../src/cli/commands/run.js';
 import { addFlagsOfStoredSystem, addSystemFlags, givenSystemOptions } from '../../../../src/cli/flags/system-flags.js';
 import { Session } from '../../../../src/cli/session.js';
@@ -124,6 +125,17 @@ describe('an option with the name of a flag of the command', () => {
     program.parse(['certify', ...addSystemFlags(command, [left, mine], line.split(' '))], { from: 'user' });
     return command;
   }
+
+  it('keeps --nemesis and --verbose in a hunt', () => {
+    const own = system('own', z.object({ nemesis: z.string(), verbose: z.string() }));
+    const program = new Command('assay').exitOverride();
+    addHunt(program, session);
+    const command = (program.commands[0] as Command).action(() => {});
+    const words = 'own --nemesis x --verbose y --assay-nemesis kill'.split(' ');
+    program.parse(['hunt', ...addSystemFlags(command, [own], words)], { from: 'user' });
+    expect(givenSystemOptions(command, own)).toEqual({ nemesis: 'x', verbose: 'y' });
+    expect(command.opts().nemesis).toEqual([{ name: 'kill', options: {} }]);
+  });
 
   it("is the system's", () => {
     const command = certify(

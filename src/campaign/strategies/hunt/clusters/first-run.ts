@@ -1,6 +1,7 @@
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { auditWith } from '../../../drawing/audits.js';
+import { isUnrestricted } from '../../../drawing/chosen-nemeses.js';
 import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL, PAUSED_LEADER, POWER_OF_ALL } from '../../../drawing/classics.js';
 import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
 import { changeOfLeader } from '../../../drawing/episode-loads.js';
@@ -28,7 +29,13 @@ export async function firstRun(possible: PossibleRuns, seed: number | undefined)
   const sequences = sequencesFor(kinds, hasNoSuccessor, catalogue);
   const later =
     seed === undefined ? [] : await laterEpisodes(run, possible, new Random(seed).fork('first run'), hasNoSuccessor);
-  return withEpisodes(run, [...measuringEpisodes(sequences, hasNoSuccessor), ...later], possible);
+  const { nemeses: chosen } = target.quarry;
+  const allowed = [...measuringEpisodes(sequences, hasNoSuccessor), ...later].filter(({ nemeses }) =>
+    nemeses.every(({ name }) => isUnrestricted(name, chosen)),
+  );
+  // Without episodes, the run is too short to have enough operations at its usual rate.
+  const isBare = chosen && allowed.every(({ nemeses }) => nemeses.length === 0);
+  return withEpisodes(isBare ? { ...run, rate: 5 * run.rate } : run, allowed, possible);
 }
 
 /** Takes the leader away until another node serves, as often as the meter needs. Empty if no such fault is allowed. */

@@ -30,7 +30,9 @@ export function processes(hunt: Hunt): HuntedCluster {
     },
     learn(run) {
       state.suspects = suspectsAfter(run, state.suspects);
-      const timing = run.calibration && timingOf(run.calibration, drawer.target.declaresNoLeader(run.options));
+      const timing =
+        run.calibration &&
+        timingOf(drawer.target.credible(run.calibration), drawer.target.declaresNoLeader(run.options));
       if (!timing || run.stoppedBy || run.checks.some(({ checker }) => checker === CUT_OFF)) return;
       const measured = [...(state.measured ?? []), timing];
       state.measured = measured.sort((left, right) => electionMsOf(left) - electionMsOf(right));

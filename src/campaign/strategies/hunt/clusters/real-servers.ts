@@ -1,6 +1,7 @@
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { Calibrator } from '../../../calibration/calibrate.js';
+import { isUnrestricted } from '../../../drawing/chosen-nemeses.js';
 import { UNREPEATABLE } from '../horizon.js';
 import type { Hunt, HuntedCluster } from './hunted-cluster.js';
 
@@ -8,7 +9,11 @@ import type { Hunt, HuntedCluster } from './hunted-cluster.js';
 export function realServers({ options, drawer: { target } }: Hunt): HuntedCluster {
   const { calibration, startTimeoutMs } = options;
   const calibrator = (record: CampaignRecord) =>
-    new Calibrator(record, { calibration, startTimeoutMs }, target.catalogue);
+    new Calibrator(
+      record,
+      { calibration, startTimeoutMs, allows: (name) => isUnrestricted(name, options.nemeses) },
+      target.catalogue,
+    );
   /** Runs whose slow service may be due to an overloaded machine. They are repeated alone, where that is no excuse. */
   const excused: RunOptions[] = [];
   return {
@@ -23,7 +28,11 @@ export function realServers({ options, drawer: { target } }: Hunt): HuntedCluste
     },
     learn(run, record) {
       if (run.doubt?.reason === 'overloaded') excused.push(run.options);
-      if (run.calibration) calibrator(record).learn(run);
+      if (run.calibration)
+        calibrator(record).learn({
+          ...run,
+          calibration: target.declaresNoLeader(run.options) ? run.calibration : target.credible(run.calibration),
+        });
     },
   };
 }

@@ -5,10 +5,11 @@ import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { find, isBuiltInNemesis } from '../../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../../run/plan/plan-run.js';
+import { isScripted } from '../../../drawing/chosen-nemeses.js';
 import { drawFaults } from '../../../drawing/fresh-run.js';
 import { asMs, between, msOf } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
-import { withAnyOptions } from '../../../drawing/schedules/any-nemesis.js';
+import { chosenSchedules, withAnyOptions } from '../../../drawing/schedules/any-nemesis.js';
 import type { DirectedNemesis, DirectedSchedule } from '../../../drawing/schedules/notation.js';
 import { UNDER_COMMANDS } from '../../../drawing/schedules/under-commands.js';
 import type { RunSummary } from '../../../run-summary.js';
@@ -88,11 +89,13 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
 
 /** The schedules without the nemeses that this cluster cannot have, and then the user's own nemeses. */
 async function possibleSchedules(possible: PossibleRuns): Promise<DirectedSchedule[]> {
-  const { catalogue, traits } = possible.target;
+  const { catalogue, traits, quarry } = possible.target;
+  const chosen = chosenSchedules(quarry.nemeses ?? [], catalogue, new Random(0));
+  if (isScripted(quarry.nemeses)) return chosen;
   const own = [...catalogue.nemeses.values()].filter(({ name }) => !isBuiltInNemesis(name, catalogue));
   const builtIn = UNDER_COMMANDS.map((schedule) => schedule.filter(({ name }) => isBuiltInNemesis(name, catalogue)));
   const all = new Map<string, DirectedSchedule>();
-  for (const wanted of [...builtIn, ...withAnyOptions(own, new Random(0))]) {
+  for (const wanted of [...chosen, ...builtIn, ...withAnyOptions(own, new Random(0))]) {
     const schedule: DirectedNemesis[] = [];
     for (const nemesis of traits.virtualTime ? wanted : wanted.map(inRealTime))
       if (await possible.allows(nemesis.name, nemesis.options)) schedule.push(nemesis);

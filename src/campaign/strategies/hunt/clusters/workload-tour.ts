@@ -45,7 +45,7 @@ export async function tourOfWorkloads(
   seed: number,
 ): Promise<RunOptions | undefined> {
   const { target } = possible;
-  if (target.quarry.workload || (number !== FIRST && number < SECOND)) return undefined;
+  if (target.quarry.workload || target.quarry.nemeses || (number !== FIRST && number < SECOND)) return undefined;
   const plain = target.plain(seed);
   const workloads = target.workloads
     .filter((each) => each.onlyTogether && !withFewKeys(plain, each))

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest';
+import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
+import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
+import { earlierSearch, type SearchEnvironment, type SearchOptions } from '../../../../../src/campaign/search.js';
+import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { HUNTS } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
+import { parsePluginSpecs } from '../../../../../src/cli/flags/parse-plugins.js';
+import { traitsByName } from '../../../../../src/core/contracts/traits.js';
+import type { RunOptions } from '../../../../../src/results/store/run-record.js';
+import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
+import { linesOf } from '../../../../support/hunt-checks.js';
+import { smallEnvironment } from '../../../../support/small-campaign.js';
+
+const builtIn = await loadCatalogue('.');
+const mine = { ...find('nemesis', 'pause', builtIn.nemeses), name: 'mine' };
+const catalogue = { ...builtIn, nemeses: new Map([...builtIn.nemeses, ['mine', mine]]) };
+const sim = find('backend', 'sim', withImaginaryServers(catalogue).backends);
+const imaginary = {
+  ...catalogue,
+  backends: new Map(
+    (['sim', 'docker', 'process'] as const).map((name) => [name, { ...sim, name, traits: traitsByName(name) }]),
+  ),
+};
+
+const RAFT = { system: 'raft', systemOptions: {}, seed: 1 };
+const listed = (text: string) => ({ ...RAFT, nemeses: parsePluginSpecs('nemesis', text) });
+
+async function hunted(options: SearchOptions, limits: Partial<SearchEnvironment> = {}) {
+  const runs: RunOptions[] = [];
+  const pool = imaginaryPool(
+    1,
+    (_, request) => {
+      runs.push(request.options);
+      return 'valid';
+    },
+    (_, { measures, observes }) => (measures || observes === 'calibration' ? { calibration: { answerMs: 5 } } : {}),
+  );
+  const environment = await smallEnvironment({ catalogue, pool, runs: 12, ...limits });
+  const campaign = await hunt(options, environment);
+  return { ...campaign, environment, runs, used: runs.flatMap(({ nemeses }) => nemeses) };
+}
+
+describe('a hunt with --nemesis', () => {
+  it.each([
+    ['raft', 'sim', 16],
+    ['etcd', 'sim', 4],
+    ['etcd', 'docker', 12],
+    ['raft', 'process', 12],
+  ])('of %s in %s injects only those, keeps their options and varies the rest', async (system, backend, number) => {
+    const options = { ...listed('partition:shape=bridge,kill:duration=70ms,mine'), system, backend };
+    const { runs, used } = await hunted(options, { catalogue: imaginary, runs: number });
+    const values = (nemesis: string, option: string) => [
+      ...new Set(used.filter(({ name }) => name === nemesis).map((each) => each.options[option])),
+    ];
+    expect(new Set(used.map(({ name }) => name))).toEqual(new Set(['partition', 'kill', 'mine']));
+    expect([values('partition', 'shape'), values('kill', 'duration')]).toEqual([['bridge'], ['70ms']]);
+    expect(values('kill', 'interval').length).toBeGreaterThan(1);
+    expect(values('kill', 'after')).not.toContain('episode');
+    expect(runs.filter(({ heal }) => heal)).toEqual([]);
+  });
+
+  it('takes one nemesis twice, none, a long interval, and steps in a fixed order', async () => {
+    const twice = await hunted(listed('pause:duration=any,pause:duration=1s'));
+    expect(new Set(twice.used.map(({ options }) => options.duration))).toEqual(new Set(['any', '1s']));
+    expect((await hunted(listed('none'), { runs: 2 })).used).toEqual([]);
+    expect((await hunted(listed('kill:interval=5m'), { runs: 1 })).runs[0]?.timeLimitMs).toBe(300_000);
+    for (const { nemeses } of (await hunted(listed('pause:after=calm,kill:after=fault'), { runs: 3 })).runs)
+      expect(nemeses.map(({ name }) => name)).toEqual(['pause', 'kill']);
+  });
+
+  it('is narrowed by --without', async () => {
+    const { used } = await hunted({ ...listed('packet'), without: ['delay'] }, { runs: 6 });
+    expect(used.length).toBeGreaterThan(0);
+    expect(used.filter(({ options }) => [undefined, 'any', 'delay'].includes(options.kind as string))).toEqual([]);
+  });
+
+  it('does not take a system for leaderless because it may not cut off the leader', () => {
+    expect(new RunDrawer(listed('kill'), catalogue).target.credible({ leaderless: true })).toEqual({});
+  });
+
+  it.each<[string, Partial<SearchOptions>, RegExp]>([
+    ['kil', {}, /nemesis "kil"/],
+    ['kill:targt=one', {}, /targt/],
+    ['kill:episode=2', {}, /chooses the episodes/],
+    ['byzantine', {}, /backend sim cannot inject/],
+    ['kill', { without: ['kill'] }, /contradicts --without kill/],
+    ['partition', { without: ['cut'] }, /contradicts --without cut/],
+    ['kill', { withTraitors: 1 }, /needs the nemesis byzantine/],
+  ])('refuses %s with %j', async (text, more, message) => {
+    await expect(hunted({ ...listed(text), ...more })).rejects.toThrow(message);
+  });
+
+  it('keeps its list in its command, and joins only shards and hunts with the same list', async () => {
+    const shard = (text: string, index: number) => hunted(listed(text), { runs: 2, shard: { index, of: 2 } });
+    const [first, second, other] = [await shard('mine', 1), await shard('mine', 2), await shard('kill', 2)];
+    const { store } = await smallEnvironment();
+    expect(first.record.command).toContain(' --nemesis mine ');
+    expect(linesOf(await mergeShards([first.folder, second.folder], store))).toContain(
+      'Your nemeses: mine in 2 of 2 runs.',
+    );
+    await expect(mergeShards([first.folder, other.folder], store)).rejects.toThrow(/different campaigns/);
+    const resumed = (options: SearchOptions) => earlierSearch(first.folder, HUNTS, options, first.environment);
+    expect(resumed(RAFT).search?.nemeses).toEqual(listed('mine').nemeses);
+    expect(() => resumed(listed('kill'))).toThrow(/--nemesis/);
+  });
+});
+
+it("a hunt without the flag uses the user's nemeses too, and says how often", async () => {
+  expect(linesOf(await hunted(RAFT, { runs: 60 })).join('\n')).toMatch(
+    /^Your nemeses: mine in [1-9]\d* of 60 runs\.$/m,
+  );
+  expect(linesOf(await hunted(RAFT, { runs: 1 })).join('\n')).toMatch(/mine in 0 of 1 run\. .* --nemesis mine\./);
+});
