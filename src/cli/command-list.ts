@@ -29,13 +29,13 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: 'hunt',
     group: GROUPS.test,
     summary: 'search for bugs with many short, random runs',
-    description: 'search for bugs: many short runs, each with other options, clients and faults',
+    description: 'search for bugs: many short runs, each with different options, clients and faults',
     load: async () => (await import('./commands/hunt.js')).addHunt,
   },
   {
     name: 'certify',
     group: GROUPS.test,
-    summary: 'run a plan of workloads and faults, and give one verdict',
+    summary: 'run many workloads and faults, and write a certificate',
     description:
       'run a system many times with different workloads and faults, and give one verdict; writes JSON, HTML and JUnit',
     load: async () => (await import('./commands/certify.js')).addCertify,
@@ -44,7 +44,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: 'run',
     group: GROUPS.test,
     summary: 'run once, with the load and faults you choose',
-    description: 'run a cluster under load and faults, and judge what happened',
+    description: 'run a cluster under load and faults, and check the results',
     load: async () => (await import('./commands/run.js')).addRun,
   },
   {
@@ -64,9 +64,9 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'replay',
     group: GROUPS.failure,
-    summary: 'repeat a run, or play a schedule file or a folder of bugs',
+    summary: 'repeat a run, a schedule file or a folder of bugs',
     description:
-      'repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file, or the bugs that --bugs has kept',
+      'repeat a run (its id, its folder or latest) with the same options and seed; also replays a schedule file, or a folder of bugs that --bugs wrote',
     load: async () => (await import('./commands/replay.js')).addReplay,
   },
   {
@@ -82,7 +82,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: GROUPS.failure,
     summary: 'reduce a failed run to a story of a few steps',
     description:
-      'reduce a failed run (its id, its folder or latest) to a few faults and operations, and tell its story',
+      'reduce a failed run (its id, its folder or latest) to a few faults and operations, and print them step by step',
     load: async () => (await import('./commands/shrink.js')).addShrink,
   },
   {
@@ -90,7 +90,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: GROUPS.failure,
     summary: 'after a fix, show that the failure is gone',
     description:
-      'after a fix: repeat a failed schedule, run or campaign with other timings or new seeds, until each failure is gone with 99 % confidence',
+      'after a fix: repeat a failed schedule, run or campaign with different timings or new seeds, until each failure is gone with 99 % confidence',
     load: async () => (await import('./commands/prove-fix.js')).addProveFix,
   },
   {
@@ -110,9 +110,9 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'check',
     group: GROUPS.files,
-    summary: 'check a history of Assay or of another tool',
+    summary: 'check a history that Assay or another tool recorded',
     description:
-      'check a recorded history: that of a run (its id, its folder or latest), or one in files, a folder or an archive of another tool; - reads standard input',
+      'check a recorded history. Name a run (its id, its folder or latest), or the files, folder or archive that another tool wrote. Use - for standard input',
     load: async () => (await import('./commands/check.js')).addCheck,
   },
   {
@@ -147,7 +147,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: 'new',
     group: GROUPS.setUp,
     summary: 'write an adapter, a plugin, a specification, a node or a client',
-    description: 'write a plugin, a specification, a node or a client here, ready to run and to change',
+    description: 'create a working adapter, plugin, specification, node or client in the current folder',
     load: async () => (await import('./commands/new.js')).addNew,
   },
   {

@@ -12,7 +12,7 @@ import type { LoadedReplay } from './load-replay.js';
 import type { Session } from './session.js';
 
 export const NOT_THE_PACKED =
-  'That is not the violation that was packed. A file that the archive lacks may be its cause, so confirm it in the project.';
+  'That is not the violation that was packed. The cause may be a file that is missing from the archive, so confirm the violation in the original project.';
 
 /** Says whether a replay had the events of the stored run, and if not, where and why they differ. */
 export async function compareReplay(
@@ -88,7 +88,7 @@ function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly str
 /** Explains why the events are not compared, for a replayable run that has no hash of them. */
 function whyNotCompared({ id, finished, error }: RunRecord): string {
   if (!finished || error) return `${id} did not finish, so the events are not compared.`;
-  return `The seed of ${id} gave different events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and randomness only from their context.`;
+  return `The seed of ${id} gave different events each time, so this replay does not disprove its verdict. Its folder has the original events. Nodes and clients must take time and randomness only from their context.`;
 }
 
 /** Reports that the hash of the guests' program has changed. Undefined if it has not. */
@@ -123,5 +123,5 @@ function whatChanged(earlier: RunRecord, again: RunRecord, flags: readonly strin
     ...(isLinux && !again.options.pinsHost ? ["the project's path", 'PATH', "the order of a folder's entries"] : []),
     'the build of Assay',
   ];
-  return `its recorded facts are the same, so the cause may be ${causes.join(', or ')}. If two replays here differ too, \`assay doctor\` looks for outside randomness`;
+  return `Assay found no change in the program or the machine, so the cause may be ${causes.join(', or ')}. If two replays here differ too, \`assay doctor\` can look for sources of nondeterminism`;
 }

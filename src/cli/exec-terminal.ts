@@ -15,8 +15,12 @@ const POLL_MS = 20;
  */
 export function execTerminal(words: readonly string[], session: Session): Terminal {
   if (process.env[IN_CONTAINER] && isShell(words)) {
-    const wayOut = "Give the commands as one word: --exec n1 'cd data; ls -l'.";
-    throw new AssayError('unsupported', "a shell needs your input, which does not reach Assay's container", wayOut);
+    const wayOut = "Pass the commands as one quoted argument: --exec n1 'cd data; ls -l'.";
+    throw new AssayError(
+      'unsupported',
+      "an interactive shell is not possible, because your input does not reach Assay's container",
+      wayOut,
+    );
   }
   let hasRead = false;
   return {
@@ -30,7 +34,9 @@ export function execTerminal(words: readonly string[], session: Session): Termin
       hasRead = true;
       if (!isatty(STDIN)) return isFirst ? readScript() : undefined;
       if (isFirst)
-        session.note('Each line is one command, without a terminal. Time passes only while it runs. Ctrl-D ends.');
+        session.note(
+          'Type one command per line. Commands have no terminal, and simulated time passes only while one runs. Ctrl-D exits.',
+        );
       process.stderr.write(prompt);
       const line = readSome();
       if (line.length === 0) session.note('');

@@ -20,7 +20,7 @@ export async function tellHowOften(
       from: 1,
       isEnough: () => false,
       async play(timed, _upcoming, number) {
-        view.show(`try ${number} of ${tries}`);
+        view.show(`attempt ${number} of ${tries}`);
         const tried = await playTry(timed, failure, { catalogue, signal });
         return signal.aborted ? undefined : tried;
       },
@@ -28,7 +28,7 @@ export async function tellHowOften(
   );
   const others = measured.others.map((each) => ` ${each.tries} had ${nameOf(each.failure)}.`).join('');
   session.print(
-    `With other timings, ${nameOf(failure)} occurred in ${measured.failed} of ${count(measured.tries, 'try', 'tries')}, and ${measured.reached} reached the decisive moment.${others}`,
+    `With different timings, ${nameOf(failure)} occurred in ${measured.failed} of ${count(measured.tries, 'attempt')}, and ${measured.reached} reached the situation that triggered the bug.${others}`,
   );
   return measured;
 }

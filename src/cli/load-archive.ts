@@ -22,7 +22,7 @@ export async function loadArchive(
   if (!isTrusted) {
     throw new AssayError(
       'bad-argument',
-      `${file} (${what}) holds code, which would run with all your rights`,
+      `${file} (${what}) contains code, which would run with your full permissions`,
       'If you trust whoever made it, add --trust. `tar -tvf` lists its files.',
     );
   }

@@ -26,7 +26,7 @@ export async function loadPlugins(
     const joins = kind === 'system' || (joining?.includes(name) ?? true);
     session.noteOnce(
       joins && of(chosen) === of(all)
-        ? `Your ${kind} "${name}" (${file}) takes the place of the built-in one of that name.`
+        ? `Your ${kind} "${name}" (${file}) replaces the built-in one with the same name.`
         : `Your ${kind} "${name}" (${file}) is not used for this result.`,
     );
   }

@@ -73,7 +73,7 @@ export async function loadReplay(
 async function enterArchive(file: string, session: Session, command: Command, digest?: string): Promise<OpenedArchive> {
   if (hasSystemOptions(command)) {
     const wayOut = `To try another build, replay its run in your project: tar -xf ${quote(file)} run && npx --no assay replay ./run`;
-    throw new AssayError('bad-argument', 'an archive has its own programs, and takes no options of the system', wayOut);
+    throw new AssayError('bad-argument', 'an archive has its own programs, and takes no system options', wayOut);
   }
   const { loadArchive } = await import('./load-archive.js');
   const archive = await loadArchive(file, command.getOptionValue('trust') === true, session, digest);
@@ -88,7 +88,7 @@ async function archiveOf(
   command: Command,
 ): Promise<OpenedArchive | undefined> {
   if (archive !== undefined) return await enterArchive(archive, session, command, archiveDigest);
-  if (command.getOptionValue('trust')) session.noteUnused('--trust', 'this is no archive');
+  if (command.getOptionValue('trust')) session.noteUnused('--trust', 'the argument is not an archive');
   return undefined;
 }
 
@@ -125,6 +125,8 @@ function recordBeside(file: string): Promise<Pick<RunRecord, 'workingFolder' | '
 function noteArchitecture({ facts }: Pick<RunRecord, 'facts'>, session: Session): void {
   const change = changeOfArchitecture(facts);
   if (change === undefined) return;
-  const effect = facts.processor ? ' A Linux program needs a build for each, and its events differ between them.' : '';
+  const effect = facts.processor
+    ? ' A Linux program needs a separate build for each architecture, and the builds produce different events.'
+    : '';
   session.note(`The architecture differs: ${change}.${effect}`);
 }

@@ -46,16 +46,25 @@ export async function examineLostFailure(
   const { options } = loaded;
   const comparison = compareCourse(await stepsTo(lost), course, options.schedule?.firstLeader !== undefined);
   session.print(`This ${options.schedule ? 'schedule' : 'replay'} did not lead to ${failure.rule}.`);
-  if (!comparison) session.print('Assay cannot tell whether it reached the decisive moment.');
-  else if (!comparison.isReached) session.print(pc.yellow(`It took another course: ${comparison.how}.`));
-  else session.print([`It reached the decisive moment: ${comparison.how}, as before.`, ...comparison.losses].join(' '));
+  if (!comparison) session.print('Assay cannot tell whether the run reached the situation that triggered the bug.');
+  else if (!comparison.isReached)
+    session.print(pc.yellow(`The run did not reach the situation that triggered the bug: ${comparison.how}.`));
+  else
+    session.print(
+      [
+        `The run reached the situation that triggered the bug: ${comparison.how}, as before.`,
+        ...comparison.losses,
+      ].join(' '),
+    );
 
   const { schedule } = options;
   const scheduled = tries > 0 ? await scheduleOf(lost) : undefined;
   const tried = scheduled && (await tryNearby(scheduled, lost, store, session));
   if (tried?.found || again.verdict === 'invalid') return tried?.found;
   if (again.archive !== undefined) {
-    session.print('The archive has the program that failed, so this is no fix. `--times 50` tries more timings.');
+    session.print(
+      'The archive contains the program that failed, so the bug is not fixed. `--times 50` tries more timings.',
+    );
     return undefined;
   }
   const next = [
@@ -67,10 +76,12 @@ export async function examineLostFailure(
   const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared && !tried?.leavesDoubt;
   // The user may have edited the schedule instead.
   const subject = isChanged(loaded, again) ? 'That' : 'If the program has changed, that';
-  const worth = speaksForFix ? `${subject} speaks for a fix. To confirm it` : 'That is no proof of a fix. For one';
+  const worth = speaksForFix
+    ? `${subject} suggests that the bug is fixed. To confirm the fix`
+    : 'That does not prove a fix. To prove a fix';
   session.print(`${worth}: ${next.join(' ')}`);
   if (schedule && !tried && isChanged(loaded, again))
-    session.print('`--times 6` also tries it with slightly other timing.');
+    session.print('`--times 6` also tries the schedule with slightly different timing.');
   return undefined;
 }
 
@@ -113,7 +124,7 @@ async function tryNearby(
       timings: closest,
       async play(options, _, number) {
         if (signal.aborted) return undefined;
-        view.show(`nearby try ${number} of ${tries}`);
+        view.show(`attempt ${number} of ${tries} with different timing`);
         const tried = await playTry(options, failure, { catalogue, store, signal });
         const { outcome, other, record } = tried;
         if (other && !others.has(nameOf(other))) others.set(nameOf(other), record);
@@ -125,12 +136,14 @@ async function tryNearby(
   for (const [name, { replay, archive }] of others)
     session.print(
       pc.yellow(
-        `With slightly other timing, there is another violation, ${name}: ${replay}${archive ? ` --trust\n${NOT_THE_PACKED}` : ''}`,
+        `With slightly different timing, there is another violation, ${name}: ${replay}${archive ? ` --trust\n${NOT_THE_PACKED}` : ''}`,
       ),
     );
   const found = made.find(({ outcome }) => outcome === 'failed')?.record;
   if (found) {
-    session.print(pc.red(`\nWith slightly other timing (try ${made.length} of ${tries}), the failure is still there:`));
+    session.print(
+      pc.red(`\nWith slightly different timing (attempt ${made.length} of ${tries}), the failure is still there:`),
+    );
     printRun(found, store.open(found.id), session);
     session.exitCode = exitCodeOfRun(found);
     return { found, leavesDoubt: false };
@@ -138,8 +151,8 @@ async function tryNearby(
   const unknown = made.filter(({ record }) => record.verdict === 'unknown').length;
   const unjudged = unknown > 0 ? `, of which ${unknown} ended without a verdict` : '';
   const reached = made.filter(({ outcome }) => outcome === 'passed').length;
-  const reach = reached < made.length ? ` ${reached} reached the decisive moment.` : '';
+  const reach = reached < made.length ? ` ${reached} reached the situation that triggered the bug.` : '';
   const what = others.size > 0 ? failure.rule : 'violation';
-  session.print(`No ${what} in ${count(made.length, 'run')} with slightly other timing${unjudged}.${reach}`);
+  session.print(`No ${what} in ${count(made.length, 'run')} with slightly different timing${unjudged}.${reach}`);
   return { leavesDoubt: others.size > 0 || made.length < tries };
 }

@@ -17,6 +17,7 @@ import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js
 import { byCause } from '../results/verdict/sightings.js';
 import { runsIn } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
+import { plainName } from '../results/words/plain-name.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
 import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
@@ -105,27 +106,29 @@ export async function performCampaign(
           conclude(running.soFar());
           if (!running.hasUncountedViolation()) return;
           session.exitCode = EXIT.invalid;
-          session.note('The summary lacks a run with a violation, which was not yet stored.');
+          session.note(
+            'One more run found a violation. It is missing from the summary, because it was not stored in time.',
+          );
         };
       },
       onProgress: (progress, { number, of, title }) =>
         view.update(
           progress,
-          `${search ? `${describeSearch(search, told.length)} · ` : of > 0 ? `${number} of ${of} ` : ''}${title} · `,
+          `${search ? `${describeSearch(search, told.length)} · ` : of > 0 ? `${number} of ${of} ` : ''}${plainName(title)} · `,
         ),
       onOutlook: view.expect,
       onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
       onFound({ failures, headline, steps }, { number, title }) {
         for (const failure of failures)
-          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${title}`, headline, steps);
+          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${plainName(title)}`, headline, steps);
       },
       onFailure(failure, cause) {
-        const sign = cause ? `, perhaps another sign of ${nameOf(cause)}` : '';
+        const sign = cause ? `, perhaps another symptom of ${nameOf(cause)}` : '';
         tellOnce(failure, `in run ${grouped(failure.firstRun)}${sign}`, failure.headline);
         const runId = failure.awaitsShrinking && !failFast && !cause && failure.smallest?.runId;
         if (!runId) return;
         const command = shrinkCommand(failure, resolve(results), runId);
-        tell(pc.dim(`  The search goes on. To shrink ${nameOf(failure)} now: ${command}`));
+        tell(pc.dim(`  The search continues. To shrink ${nameOf(failure)} now: ${command}`));
       },
       onCounted(record, run) {
         search = record.search && record;
@@ -140,7 +143,7 @@ export async function performCampaign(
         )
           return;
         const details = verdict === 'invalid' ? [`  ${headline}`, pc.dim(reportLine(results, runId))] : [];
-        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${title}`, ...details);
+        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${plainName(title)}`, ...details);
       },
     });
   }).finally(() => summary.stop());
@@ -163,7 +166,7 @@ async function bugsOf(
   const { bugs: path = earlier?.bugs?.folder, shard = earlier?.shard } = flags;
   if (path === undefined) return undefined;
   if (earlier && !earlier.bugs)
-    throw new AssayError('bad-argument', `${earlier.id} was made without --bugs`, 'Leave out --bugs or --resume.');
+    throw new AssayError('bad-argument', `${earlier.id} was started without --bugs`, 'Leave out --bugs or --resume.');
   const folder = await openBugFolder(path, system);
   if (!shard) requireWritable(path);
   return folder;

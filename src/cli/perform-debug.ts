@@ -42,7 +42,7 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
       return { record, crashes: (await history?.crashes()) ?? [], stories: storiesOfSearches(folder, record.id) };
     }
     if (same && history) return { record: same, crashes: await history.crashes() };
-    session.note('Playing the whole run first, to find the moment.');
+    session.note('Replaying the whole run first, to find where to stop.');
     // A run that was cut off may never end by itself.
     const limits = { endsAtViolation: stored?.earlier.cutOff !== undefined };
     const played = await withProgress(session, (signal, view) =>
@@ -74,7 +74,7 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
     },
   };
   const comparing = history?.comparing((sinceUs) => {
-    const why = isChanged ? '' : ' `assay replay` says what has changed.';
+    const why = isChanged ? '' : ' `assay replay` reports what has changed.';
     view.clear();
     session.note(pc.yellow(`From ${showTime(sinceUs)} on, this replay differs from the stored run.${why}`));
   });
@@ -98,7 +98,7 @@ export function requireReplayable({ options, catalogue }: Debugged): void {
   if (traitsOf(backend, catalogue).replayable) return;
   throw new AssayError(
     'unsupported',
-    `debug stops a replay, but this run was in ${backend}, where no run repeats exactly`,
-    `Its folder has the nodes' logs. To look inside, find the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`,
+    `debug needs a simulated run, but this run was in ${backend}, where no run repeats exactly`,
+    `The run's folder has the nodes' logs. To debug, find the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`,
   );
 }

@@ -37,15 +37,18 @@ export async function performPack(
     const size = showSize(group.reduce((sum, { bytes }) => sum + bytes, 0));
     session.print(`${size.padStart(11)}  ${name}${group.length > 1 ? ` (${count(group.length, 'file')})` : ''}`);
   }
-  if (variables.length > 0) session.print(`It has the values of the images' own variables: ${variables.join(', ')}`);
+  if (variables.length > 0)
+    session.print(`The archive contains the values of the images' environment variables: ${variables.join(', ')}`);
   if (record.facts.program?.includes('in lock-step'))
     session.print(
       pc.yellow(
-        'Assay does not see which files a node in lock-step opens. The other machine needs those that are not listed.',
+        'Assay does not see which files a node in lock-step opens. Copy any such files that are not listed here to the other machine.',
       ),
     );
   if (record.streamHash !== played.streamHash)
-    session.print(pc.yellow(`The run in the archive had other events than this replay, and is ${record.verdict}.`));
+    session.print(
+      pc.yellow(`The run in the archive had different events from this replay. Its verdict is ${record.verdict}.`),
+    );
   session.print(`On another machine: npx --no assay replay ${quote(posix.basename(file))} --trust`);
 }
 

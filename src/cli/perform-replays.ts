@@ -72,7 +72,7 @@ export async function performReplays(
   session.print(describeComeback(cameBack));
   const otherRuns = others.reduce((sum, each) => sum + each.tries, 0);
   const names = others.map((each) => nameOf(each.failure)).join(', ');
-  if (otherRuns > 0) session.print(`${count(otherRuns, 'other')} showed another violation: ${names}.`);
+  if (otherRuns > 0) session.print(`${count(otherRuns, 'other replay')} showed another violation: ${names}.`);
   session.printJson({ ...shown, cameBack });
   session.exitCode = exitCodeOfRun(shown);
 }

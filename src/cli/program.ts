@@ -72,7 +72,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
  */
 async function buildProgram(words: readonly string[], session: Session): Promise<Command> {
   const program = new Command('assay')
-    .description('Certifies consensus implementations: runs a cluster under faults and judges what happened.')
+    .description('Certifies consensus implementations: runs a cluster under faults and checks the results.')
     .version(assayVersion(), '-v, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
     .helpCommand(false)

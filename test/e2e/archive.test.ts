@@ -137,7 +137,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     const { stdout } = await assay(moved, ['replay', id], pathOf(moved));
     expect(stdout).toContain('a file that the program reads');
     expect(stdout).toMatch(/The first difference is event \d+ of the history:\n {2}then: at .+\n {2}now: {2}at /);
-    expect(stdout).toContain('in 5 runs with slightly other timing');
+    expect(stdout).toContain('in 5 runs with slightly different timing');
   });
 });
 

@@ -78,7 +78,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect((await assay('replay', shrunk, ...slower)).exitCode).toBe(1);
     expect(latest().options.systemOptions.delay).toBe('3000');
     expect((await assay('replay', 'timed.json', ...slower)).stdout).toMatch(
-      /another course: at the fault at .* \(power n1\), the write of k.* had not succeeded.\nThat is no proof of a fix/,
+      /did not reach the situation that triggered the bug: at the fault at .* \(power n1\), the write of k.* had not succeeded.\nThat does not prove a fix/,
     );
   });
 
@@ -108,15 +108,21 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
 
   it('says that the fixed server came to the same moment, and lost nothing', async () => {
     const { stdout } = await assay('replay', shrunk, '--bin', './fixed', '--sync', 'first', '--times', '3');
-    expect(stdout).toMatch(/reached the decisive moment: .* had succeeded.* n1 lost nothing of journal/);
-    expect(stdout).toContain('No violation in 2 runs with slightly other timing.\nThat speaks for a fix.');
+    expect(stdout).toMatch(
+      /reached the situation that triggered the bug: .* had succeeded.* n1 lost nothing of journal/,
+    );
+    expect(stdout).toContain(
+      'No violation in 2 runs with slightly different timing.\nThat suggests that the bug is fixed.',
+    );
     expect(latest().options.systemOptions).toMatchObject({ bin: './fixed', sync: 'first' });
   });
 
   inTurn(it)('is found again nearby if the plain replay misses it', async () => {
     // With quicker connections, the answer still leaves before the fault.
     const { stdout, exitCode } = await assay('replay', 'timed.json', '--delay', '1000', '--times', '30');
-    expect(stdout).toMatch(/It took another course.*With slightly other timing .* the failure is still there/s);
+    expect(stdout).toMatch(
+      /The run did not reach the situation that triggered the bug.*With slightly different timing .* the failure is still there/s,
+    );
     expect(exitCode).toBe(1);
     expect((await assay('replay', 'latest', '--times', '1')).exitCode).toBe(1);
   });
@@ -132,14 +138,14 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     write('other.json', { ...schedule, shows: { rule: 'crash', checker: 'crashes' } }, slower);
     const { stdout, exitCode } = await assay('replay', 'other.json', '--times', '6');
     expect(stdout).toMatch(
-      /there is another violation, .*: npx --no assay replay .*No crash in 5 runs.*no proof of a fix/s,
+      /there is another violation, .*: npx --no assay replay .*No crash in 5 runs.*does not prove a fix/s,
     );
     expect(exitCode).toBe(plain.exitCode);
   });
 
   inTurn(it)('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {
     const { stdout } = await assay('replay', found, '--sync', 'first');
-    expect(stdout).toContain('It reached the decisive moment');
+    expect(stdout).toContain('The run reached the situation that triggered the bug');
     expect(stdout).toMatch(/npx --no assay prove-fix \S+ --sync first/);
     const proof = await assay('prove-fix', found, '--sync', 'first', '--runs', '1', '--jobs', '1', '--json');
     const { command, runs } = JSON.parse(proof.stdout).campaign;
@@ -167,7 +173,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
 
   it('tells how often it occurs with other timings', async () => {
     const { stdout, exitCode } = await assay('replay', shrunk, '--times', '3');
-    expect(stdout).toMatch(/With other timings, lost-write occurred in [12] of 2 tries/);
+    expect(stdout).toMatch(/With different timings, lost-write occurred in [12] of 2 attempts/);
     expect(exitCode).toBe(1);
   });
 

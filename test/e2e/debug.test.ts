@@ -181,7 +181,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc'))('assay debug of a 
     appendFileSync(bin, '\0');
     expect(await assay('debug', 'latest')).toMatchObject({
       stdout: expect.stringContaining('as n1 gets SIGSEGV'),
-      stderr: expect.stringMatching(/The program has changed.*Playing the whole run first/s),
+      stderr: expect.stringMatching(/The program has changed.*Replaying the whole run first/s),
     });
   });
 });

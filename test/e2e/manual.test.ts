@@ -43,7 +43,7 @@ describe('assay docs', () => {
     [['known', 'failures'], /^## Known failures/],
     [['ElectionSafety'], /`ElectionSafety` of Raft \(§5\.2\): /],
     [['elect-double-vote'], /ignores votedFor.*`raft-steps` reports `HandleRequestVoteRequest`/s],
-    [['raft-mutants'], /`elect-double-vote`.*`session-no-dedup`.*is blind to it/s],
+    [['raft-mutants'], /`elect-double-vote`.*`session-no-dedup`.*cannot detect it/s],
     [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
   ])('prints %j', async (topics, text) => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });

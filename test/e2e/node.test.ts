@@ -39,7 +39,7 @@ describe('a node that cannot start reports the reason in one line', () => {
     const cases: [NodeConfigInput | string, RegExp][] = [
       ['', /ASSAY_NODE is not JSON/],
       [{ ...config, id: 'n9' }, /id: \\"n9\\" is not among the nodes n1/],
-      [{ ...config, system: 'paxos' }, /there is no hosted system \\"paxos\\"/],
+      [{ ...config, system: 'paxos' }, /there is no TypeScript state machine named \\"paxos\\"/],
       [{ ...config, options: { reads: 'sideways' } }, /options\.reads: Invalid option/],
     ];
     for (const [wrong, message] of cases) {

@@ -28,7 +28,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
   async function expectCrash(code: string) {
     const { exitCode, stdout, stderr } = await assay(faultyRaft(code), ['run', 'redis', ...SHORT]);
     expect(stdout).toMatch(/INVALID {2}n2 panicked at 1\.\d+ s: boom\.[\s\S]*at .*mine\.mjs:\d+/);
-    expect(stderr).toContain('Your system "redis" (systems/mine.mjs) takes the place of the built-in one');
+    expect(stderr).toContain('Your system "redis" (systems/mine.mjs) replaces the built-in one');
     expect(exitCode).toBe(1);
   }
 

@@ -109,7 +109,9 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     const { stdout } = await assayWithoutNamespaces(temporaryFolder(), ['doctor'], {
       env: { DOCKER_HOST: 'unix:///no/engine' },
     });
-    expect(stdout).toMatch(/missing Linux programs.*user namespaces.*No container helps: no Docker engine.*\n.*sysctl/);
+    expect(stdout).toMatch(
+      /missing Linux programs.*user namespaces.*Assay cannot use a container instead: no Docker engine.*\n.*sysctl/,
+    );
   });
 
   inTurn(it)('more rights are tried only if fewer fail, and the user stays the same', async () => {

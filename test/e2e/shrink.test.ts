@@ -34,7 +34,7 @@ inTurn(it)('shrinking that cannot repeat a failure says that it gave up, and lea
   const folder = temporaryFolder();
   await quickAssay(folder, 'run raft --nodes 3 --time-limit 2s --rate 100 --seed 1 --reads follower'.split(' '));
   const { stdout, exitCode } = await quickAssay(folder, 'shrink latest --reads log --budget 1ms'.split(' '));
-  expect(stdout).toMatch(/Shrinking gave up: .*The verdict of \S+ stands/s);
+  expect(stdout).toMatch(/Shrinking gave up: .*The verdict of \S+ is unchanged/s);
   expect(exitCode).toBe(2);
   const [, command = ''] = /Its schedule: npx --no assay (.*)/.exec(stdout) ?? [];
   expect((await quickAssay(folder, [...command.split(' '), '--reads', 'follower'])).exitCode).toBe(1);

@@ -100,7 +100,9 @@ describe('assay spec trace', () => {
       /valid raft-partial: All 6 steps of 2 nodes .*\n {2}Not recorded: roles, votes, .*\n {2}Not checked: /,
     );
     expect(valid.stdout.match(/VoteOnce/g)).toHaveLength(1);
-    expect(valid.stdout).toMatch(/^ {2}Checked: .*ElectionSafety.*\n {2}Needed most: .* \(\d+ rules\), /m);
+    expect(valid.stdout).toMatch(
+      /^ {2}Checked: .*ElectionSafety.*\n {2}To check more rules, the trace needs: .* \(\d+ rules\), /m,
+    );
     expect(valid.exitCode).toBe(0);
 
     writeFileSync(join(folder, 'b.ndjson'), `${b}${event('b', 'BecomeLeader', { term: 2 })}`);

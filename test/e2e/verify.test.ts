@@ -19,7 +19,9 @@ describe('a certificate of 0b95538', () => {
   it('verifies, with its histories, and the result names the files that it does not cover', async () => {
     const { folder } = await storedCampaign();
     const { exitCode, stdout } = await quickAssay(folder, ['verify', 'latest']);
-    expect(stdout).toMatch(/^valid: What the certificate covers is unchanged\. It does not cover every file here\./);
+    expect(stdout).toMatch(
+      /^valid: The files that the certificate covers are unchanged, but the folder also has other files\./,
+    );
     expect(stdout).toContain('no hash of campaign.html, junit.xml and the report.html of 2 runs');
     expect(stdout).toContain('2 histories checked again');
     expect(exitCode).toBe(0);

@@ -58,8 +58,8 @@ function requireFlags(flags: readonly string[]): void {
   if (taken !== undefined) {
     throw new AssayError(
       'bad-argument',
-      `\`go build\` cannot get ${taken} here`,
-      'Leave it out. --out names the module.',
+      `${taken} cannot be passed to \`go build\``,
+      'Remove that flag. To name the output file, use --out.',
     );
   }
 }

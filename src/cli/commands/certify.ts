@@ -68,17 +68,17 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(choiceFlag('profile', 'how much evidence the certificate needs', PROFILES).default('quick'))
     .option(
       '--backend <names>',
-      'sim, docker, process, or several: sim,docker (default: the usable ones; an image or a program mostly gets sim only on request)',
+      'sim, docker, process, or several: sim,docker (default: the backends available here; to simulate an image or a Maelstrom node, pass sim)',
     )
     .option(
       '--plugins <names>',
-      'which workloads and nemeses of the working folder to include: a,b, none or all (default: all)',
+      'which of your own workloads and nemeses to include: a,b, none or all (default: all)',
       (text) => text.split(',').map((name) => name.trim()),
     )
     .addOption(
       integerFlag(
         'varied-runs',
-        "number of short runs with random options, clients and faults; for a simulated server, of episodes (default: the profile's)",
+        'number of short randomized runs; for a simulated server, the number of episodes (default: set by the profile)',
         { min: 0, max: 20_000 },
       ),
     )
@@ -88,7 +88,7 @@ export function addCertify(program: Command, session: Session): void {
   command.addOption(recoveryFlag()).addOption(checkBudgetFlag());
   command
     .addOption(calibrationFlag())
-    .addOption(startTimeoutFlag('from the calibration'))
+    .addOption(startTimeoutFlag('derived from the measured start time'))
     .addOption(nodeClientsFlag('6 in Docker'));
   addCampaignFlags(command, 'campaign', '; the report names the runs left out')
     .addOption(knownFlag())
@@ -127,7 +127,7 @@ function noteUnusedFlags(
   const { workloads, nemeses } = catalogue;
   noteUnusedServerFlags(flags, backends, catalogue, session);
   if (flags.variedRuns && !hasVariedRuns(backends))
-    session.noteUnused('--varied-runs', 'there are no varied runs in Docker');
+    session.noteUnused('--varied-runs', 'a certification has no randomized runs in Docker');
   for (const name of flags.plugins ?? []) {
     const plugins = [workloads.get(name), nemeses.get(name)].filter((plugin) => plugin !== undefined);
     if (plugins.length > 0 && plugins.every((plugin) => originOf(plugin) === 'assay')) {

@@ -27,13 +27,18 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 export function addClean(program: Command, session: Session): void {
   program
     .command('clean')
-    .option('--results [folder]', 'delete old results in this folder instead (default: results, or $ASSAY_RESULTS)')
-    .addOption(integerFlag('keep', 'with --results: keep this many of the newest', { min: 0, max: 1_000_000 }))
+    .option(
+      '--results [folder]',
+      'delete old results in this folder, instead of containers (default: results, or $ASSAY_RESULTS)',
+    )
+    .addOption(integerFlag('keep', 'with --results: keep this many of the newest results', { min: 0, max: 1_000_000 }))
     .addOption(
-      new Option('--older-than <days>', 'with --results: delete only what is older, such as 30d').argParser(parseDays),
+      new Option('--older-than <days>', 'with --results: delete only results older than this, such as 30d').argParser(
+        parseDays,
+      ),
     )
     .option('--dry-run', 'with --results: only show what would be deleted')
-    .option('--images', 'remove the images that were unpacked for the simulator instead')
+    .option('--images', 'remove the images that were unpacked for the simulator, instead of containers')
     .option('--json', 'print what was removed as JSON')
     .action(async (flags: CleanFlags) => {
       if (flags.images) cleanImages(session);
@@ -125,6 +130,6 @@ function megabytes(bytes: number): string {
 
 function parseDays(text: string): number {
   const days = /^(\d+)d?$/.exec(text)?.[1];
-  if (days === undefined) throw badValue('older-than', text, 'Give a number of days, such as 30d.');
+  if (days === undefined) throw badValue('older-than', text, 'Pass a number of days, such as 30d.');
   return Number(days) * DAY_MS;
 }

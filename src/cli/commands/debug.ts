@@ -46,17 +46,18 @@ export function addDebug(program: Command, session: Session): void {
       'where to stop: 1.25s, step:3, function:NAME, log:TEXT or violation:NAME (default: the first violation)',
       (moment: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), moment],
     )
-    .option(
-      '--node <node>',
-      'the node that enters the function or logs the line, and whose stacks or core you get',
-      machineName,
+    .option('--node <node>', 'the node to inspect; --at function: and --at log: then watch only this node', machineName)
+    .addOption(
+      integerFlag('nth', 'with --at function: or --at log:, stop at the nth match (default: 1)', { min: 1, max: 1e9 }),
     )
-    .addOption(integerFlag('nth', 'stop at this entry or line (default: the first)', { min: 1, max: 1e9 }))
-    .option('--pcap <file>', 'write the traffic up to the moment, for Wireshark')
-    .option('--stacks', "print where the program's threads and goroutines stand (the default)")
-    .option('--all-stacks', 'print every stack with every frame, also those of the runtime')
-    .option('--core [folder]', "write a core of each node's program, for gdb or Delve (default folder: .)")
-    .option('--files <folder>', "write each node's files into this new folder, also from both sides of a power failure")
+    .option('--pcap <file>', 'write the network traffic so far, for Wireshark')
+    .option('--stacks', "print the stacks of the program's threads and goroutines (the default)")
+    .option('--all-stacks', 'print all stacks in full, including the frames of the runtime')
+    .option('--core [folder]', "write a core dump of each node's program, for gdb or Delve (default folder: .)")
+    .option(
+      '--files <folder>',
+      "write each node's files into this new folder, including their state before and after a power failure",
+    )
     .option(
       '--gdb <node>',
       'start gdb on this node, or on one of its programs with NODE:NAME; its arguments follow --',
@@ -71,7 +72,7 @@ export function addDebug(program: Command, session: Session): void {
     )
     .option(
       '--exec <node>',
-      'run the rest of the command line on this node, or else a shell; it must come last',
+      'run a command on this node (default: a shell); everything after the node is the command',
       machineName,
     )
     .addOption(trustFlag())
@@ -134,16 +135,17 @@ function refuseConflicts({ exec, gdb, inspect, port }: DebugFlags, [word]: reado
   const refuse = (message: string, wayOut: string): never => {
     throw new AssayError('bad-argument', message, wayOut);
   };
-  if (gdb !== undefined && exec !== undefined) refuse('--exec ends the replay that --gdb needs', 'Give one of them.');
+  if (gdb !== undefined && exec !== undefined)
+    refuse('--exec cannot be combined with --gdb, because --exec ends the replay', 'Pass one of them.');
   if (inspect && (gdb ?? exec) !== undefined)
-    refuse('--inspect is for nodes in TypeScript, and --gdb and --exec are for Linux programs', 'Give one of them.');
+    refuse('--inspect is for nodes in TypeScript, and --gdb and --exec are for Linux programs', 'Pass one of them.');
   if (port !== undefined && gdb === undefined && !inspect)
-    refuse('--port is where --gdb or --inspect waits', 'Add --gdb NODE or --inspect.');
+    refuse('--port needs --gdb or --inspect', 'Add --gdb NODE or --inspect.');
   if (word === undefined) return;
   if (port !== undefined && !inspect)
-    refuse(`with --port, Assay starts no gdb that could take "${word}"`, 'Leave out one of them.');
+    refuse(`with --port, Assay does not start gdb, so it cannot pass "${word}" to gdb`, 'Leave out one of them.');
   if (exec === undefined && gdb === undefined) {
-    const wayOut = 'Put a text with spaces in quotes, and a command after --exec NODE.';
+    const wayOut = 'Quote a value that contains spaces. To run a command, put it after --exec NODE.';
     refuse(`debug takes one run, but "${word}" follows it`, wayOut);
   }
 }

@@ -35,7 +35,9 @@ interface DoctorFlags {
 export function addDoctor(program: Command, session: Session): void {
   program
     .command('doctor [system]')
-    .addOption(choiceFlag('backend', "where the system's cluster runs (default: as in a run)", BACKEND_NAMES))
+    .addOption(
+      choiceFlag('backend', "where the system's cluster runs (default: the same as for `assay run`)", BACKEND_NAMES),
+    )
     .addOption(nodesFlag())
     .addOption(startTimeoutFlag('30s'))
     .addOption(recoveryFlag())
@@ -105,7 +107,7 @@ function conclusionOf(system: string, steps: readonly Step[]): { sentence: strin
   const named = (wanted: Step['result']) => steps.filter(({ result }) => result === wanted).map(({ name }) => name);
   const [[failed], [unknown], warnings] = [named('failed'), named('unknown'), named('warning')];
   if (failed) return { sentence: `The step "${failed}" failed.`, exitCode: EXIT.invalid };
-  if (unknown) return { sentence: `The step "${unknown}" could not be judged.`, exitCode: EXIT.unknown };
+  if (unknown) return { sentence: `The step "${unknown}" was inconclusive.`, exitCode: EXIT.unknown };
   const but = warnings.length > 0 ? ` See the ${count(warnings.length, 'warning')} above.` : '';
   return { sentence: `The adapter works.${but} Next: assay hunt ${system}`, exitCode: EXIT.valid };
 }

@@ -15,7 +15,7 @@ import type { Session } from '../session.js';
 /** `assay explore <system>`: faults at exact steps and messages of a small simulated cluster. */
 export function addExplore(program: Command, session: Session): void {
   const command = program.command('explore <system>');
-  addSearchFlags(command, EXPLORATIONS, '3, or as many as the adapter asks for', [
+  addSearchFlags(command, EXPLORATIONS, '3, or as many as the adapter requires', [
     integerFlag('faults', 'try all schedules with up to this many faults, and no others', { min: 1, max: 9 }),
   ])
     .addHelpText('after', `\n${DURATION_HELP}`)

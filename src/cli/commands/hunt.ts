@@ -24,7 +24,7 @@ export function addHunt(program: Command, session: Session): void {
   addSearchFlags(command, HUNTS, 'different in each run, if the adapter allows that', [
     choiceFlag(
       'backend',
-      'where the clusters run; by default an image in Docker, a Maelstrom node as child processes, and others in the simulator',
+      'where the clusters run (default: docker for an image, process for a Maelstrom node, otherwise sim)',
       BACKEND_NAMES,
     ),
     workloadFlag(),
@@ -33,10 +33,10 @@ export function addHunt(program: Command, session: Session): void {
       'inject only these faults, such as partition:shape=bridge,kill; options that you do not set vary (default: all nemeses, including your own)',
     ).argParser((text) => parsePluginSpecs('nemesis', text)),
     calibrationFlag(),
-    startTimeoutFlag('from the calibration'),
+    startTimeoutFlag('derived from the measured start time'),
     new Option(
       '--without <names>',
-      'nemeses, kinds of fault or kinds of damage to leave out of all runs: clock,bit-flip,sectors',
+      'never inject these nemeses, fault kinds or kinds of disk damage, such as clock,bit-flip,sectors',
     ).argParser((text) => text.split(',').map((name) => name.trim())),
     integerFlag(
       'with-traitors',
@@ -45,14 +45,14 @@ export function addHunt(program: Command, session: Session): void {
     ),
     new Option(
       '--posix-disk',
-      "let power failures lose everything that POSIX allows, not only what Linux's usual file systems do",
+      'let power failures lose everything that POSIX allows, which is more than common Linux file systems lose',
     ),
-    new Option('--without-traces', 'judge runs as if the nodes recorded no traces'),
+    new Option('--without-traces', 'ignore the traces that the nodes record'),
   ])
     .addOption(bugsFlag())
     .addHelpText(
       'after',
-      `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are chosen at random, if its adapter allows that.`,
+      `\n${DURATION_HELP}\nSystem options that you pass are the same in every run.\nIf the adapter allows it, the hunt chooses the remaining options at random.`,
     )
     .action(async (systemName: string, flags: SearchFlags) => {
       const catalogue = await loadPlugins(session);

@@ -16,7 +16,7 @@ import { portFlag, serveCommand } from './serve.js';
 
 /** Maelstrom's other commands, and what to do instead. */
 const INSTEAD: Readonly<Record<string, string>> = {
-  analyze: "`assay check` judges a stored run again, also one of Maelstrom's: assay check store/latest",
+  analyze: "`assay check` checks a stored run again, including Maelstrom's runs: assay check store/latest",
   demo: '`assay new node NAME` writes a node to try.',
   doc: '`assay list` shows the workloads.',
 };
@@ -26,7 +26,7 @@ export function addMaelstrom(program: Command, session: Session): void {
   const parent = program.command('maelstrom');
   const test = new TestCommand(session)
     .copyInheritedSettings(parent)
-    .description('run nodes that read and write lines of JSON, and judge what happened');
+    .description('run nodes that read and write lines of JSON, and check the results');
   parent.addCommand(test.action(() => runTests(test, session)));
 
   const port = Object.assign(portFlag().default(8080), { short: '-p', flags: '-p, --port <number>' });

@@ -21,7 +21,7 @@ interface MergeFlags {
 export function addMerge(program: Command, session: Session): void {
   program
     .command('merge <folder...>')
-    .option('--bugs <folder>', 'the folder of bugs to update (default: the one that the shards were given)')
+    .option('--bugs <folder>', 'the folder of bugs to update (default: the --bugs folder of the shards)')
     .addOption(signKeyFlag())
     .addOption(resultsFlag())
     .addOption(verboseFlag())
@@ -29,7 +29,7 @@ export function addMerge(program: Command, session: Session): void {
     .addHelpText(
       'after',
       `
-Each folder holds the results of one or more shards, or folders with them. The runs are copied to the results.`,
+Assay looks for shards in each folder and its subfolders, and copies their runs to --results.`,
     )
     .action(async (folders: readonly string[], flags: MergeFlags) => {
       const store = new ResultsStore(flags.results);

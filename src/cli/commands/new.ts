@@ -98,14 +98,14 @@ export function addNew(program: Command, session: Session): void {
     .command('new')
     .addArgument(new Argument('<kind>', 'workload, nemesis, system, spec, node or client').argParser(parseKind))
     .addArgument(new Argument('<name>', 'such as transfers or flaky-leader'))
-    .addOption(choiceFlag('kind', "what a system's nodes run, by default a server in a container", SYSTEM_KINDS))
+    .addOption(choiceFlag('kind', "what a system's nodes run (default: a server in a container)", SYSTEM_KINDS))
     .addOption(choiceFlag('language', 'the language of a node or a client, by default Python', ALL_LANGUAGES))
     .option(
       '--compose <files>',
-      "write a system's adapter from a compose file; or from several, separated by commas, or from their folder",
+      "write a system's adapter from compose files (separated by commas), or from the folder that contains them",
     )
     .option('--services <names>', 'the services of --compose that are the nodes, separated by commas')
-    .option('--bin <program>', "write the adapter of a system's server for the simulator")
+    .option('--bin <program>', 'write an adapter that runs this program in the simulator')
     .option('--byzantine', 'write the adapter of a system that tolerates traitors')
     .option('--json', 'print the written files as JSON')
     .action(async (kind: Kind | Program, name: string, flags: NewFlags) => {
@@ -186,7 +186,7 @@ function newPlugin(
   const testIt =
     runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`;
   if (folder !== 'specs' && builtInFiles(folder).has(name)) {
-    session.note(`In this folder, your ${kind} "${name}" takes the place of the built-in one of that name.`);
+    session.note(`In this folder, your ${kind} "${name}" replaces the built-in one with the same name.`);
   }
   for (const remark of more?.remarks ?? []) session.print(remark);
   session.print(`Try it:  ${tryIt}\nTest it: ${testIt}`);
@@ -197,7 +197,7 @@ function newNode(name: string, language: string, session: Session): void {
   requireFreeFolder('node', name);
   const { files, tryIt } = firstNode(name, languageOf('node', language, LANGUAGES));
   const written = write(session, files);
-  session.print(`Try it: ${tryIt}\nWith --node-count 3 it fails. ${written.at(-1)} has the next step.`);
+  session.print(`Try it: ${tryIt}\nWith --node-count 3, the test fails. ${written.at(-1)} explains the next step.`);
   session.printJson({ written, tryIt });
 }
 
@@ -207,7 +207,9 @@ function newClient(name: string, language: string, session: Session): void {
   const written = write(session, files);
   if (build) session.print(`Build it: ${build}`);
   session.print(`In your adapter in systems/, replace \`client\` with:\n${field}`);
-  session.print(`It talks to the server of \`assay new system\`. For your own, follow the TODOs in ${written[0]}.`);
+  session.print(
+    `The client talks to the example server that \`assay new system\` writes. For your own server, follow the TODOs in ${written[0]}.`,
+  );
   session.print('Try it: npx --no assay doctor SYSTEM');
   session.printJson({ written, build, field });
 }

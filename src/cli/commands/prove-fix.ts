@@ -43,7 +43,7 @@ export function addProveFix(program: Command, session: Session): void {
     .addHelpText(
       'after',
       `
-The failure is a schedule file, a run, or a campaign with all its failures. Give a run or
+The failure is a schedule file, a run, or a campaign with all its failures. Name a run or
 a campaign by its id, the beginning of an id, or its folder.`,
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
@@ -124,15 +124,15 @@ function explain({ failure, rate, needed }: ProofPlan): string {
   const conclusion = `${count(needed, 'clean run')} in a row would then have a probability of less than 1 %.`;
   if (!('assumed' in rate)) {
     return (
-      `${what}: seen in ${grouped(rate.failed)} of ${count(rate.runs, 'run')}. If it is still there, ` +
-      `${count(needed, 'clean run')} in a row have a probability of less than 1 %. This allows for the error of a rate that was measured in so few runs.`
+      `${what}: seen in ${grouped(rate.failed)} of ${count(rate.runs, 'run')}. If the bug is still there, ` +
+      `${count(needed, 'clean run')} in a row have a probability of less than 1 %. This figure includes the uncertainty of the measured failure rate.`
     );
   }
   const assumption = `${what}: assumed to occur in at least ${percent(rate.assumed)} of all runs. ${conclusion}`;
   if (failure.seen !== undefined) return assumption;
   return (
-    `${assumption}\nOne failed run does not show how often the failure occurs. To measure it, use the version that still has it: ` +
-    `npx --no assay prove-fix ${failure.id} --runs 50. After the fix, name the campaign that this writes.`
+    `${assumption}\nOne failed run does not show how often the failure occurs. To measure the rate, run this on the unfixed version: ` +
+    `npx --no assay prove-fix ${failure.id} --runs 50. After the fix, pass the resulting campaign to prove-fix.`
   );
 }
 
@@ -143,7 +143,7 @@ function failureRateFlag(): Option {
   ).argParser((text) => {
     const [, number, sign] = /^(\d+(?:\.\d+)?|\.\d+) ?(%?)$/.exec(text) ?? [];
     const share = Number(number) / (sign === '%' ? 100 : 1);
-    if (!(share >= 0.0001 && share < 1)) throw badValue('failure-rate', text, 'Give a share from 0.01% to below 100%.');
+    if (!(share >= 0.0001 && share < 1)) throw badValue('failure-rate', text, 'Pass a share from 0.01% to below 100%.');
     return share;
   });
 }

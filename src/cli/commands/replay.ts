@@ -43,18 +43,18 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or of a simulated schedule, with other timings (default: 1, or up to ${TIMES_NEARBY} if options of the system or another machine end its failure)`,
+        `how often to replay a failure. A simulated schedule gets slightly different timing each time (default: ${MOST_AT_ONCE} for child processes; ${TIMES_ELSEWHERE} with --backend; up to ${TIMES_NEARBY} if the failure disappears with new system options or on another machine; otherwise 1)`,
         { min: 1, max: 10_000 },
       ),
     )
     .option(
       '--backend <name>',
-      "play a simulated failure's faults in this backend, such as docker, and count how often it recurs",
+      "inject a simulated failure's faults in this backend, such as docker, and count how often the failure recurs",
     )
     .addOption(
       new Option(
         '--pack <file>',
-        'also write an archive (.tar.gz) with which another machine replays this, without the project; for bugs, a folder of them',
+        'also write an archive (.tar.gz) that replays on another machine without your project; for a folder of bugs, write a folder of archives',
       ).conflicts('backend'),
     )
     .addOption(trustFlag().conflicts('backend'))
@@ -73,7 +73,10 @@ export function addReplay(program: Command, session: Session): void {
         const { replayFolder, replayForBisect } = await import('../replay-bugs.js');
         for (const flag of ['times', 'backend'] as const)
           if (flags[flag])
-            session.noteUnused(`--${flag}`, 'each schedule gets the tries that it needs, in its own backend');
+            session.noteUnused(
+              `--${flag}`,
+              'Assay chooses the number of attempts for each schedule, and uses its original backend',
+            );
         return await (flags.bisect ? replayForBisect : replayFolder)(run, store, session, command);
       }
       if (flags.known) session.noteUnused('--known', 'it applies to a folder of bugs');
@@ -155,7 +158,7 @@ async function replayOnce(
     shown = (await examineLostFailure({ loaded, failure, again, course, tries }, store, session)) ?? again;
   } else if (isLost && options.schedule) {
     session.print(
-      `This schedule did not lead to ${failure.rule}. Other timing still may: \`assay prove-fix\` confirms a fix.`,
+      `This schedule did not lead to ${failure.rule}. Different timing may still trigger the bug. To confirm a fix, use \`assay prove-fix\`.`,
     );
   } else if (failure && options.schedule && !again.error && (flags.times ?? 1) > 1) {
     const { tellHowOften } = await import('../how-often.js');
@@ -184,7 +187,7 @@ function failureToMove(
   throw new AssayError(
     'bad-argument',
     '--backend replays a failure, but this run had none',
-    'Leave it out, or give it to `assay run`.',
+    'Remove --backend, or use `assay run` with that flag.',
   );
 }
 

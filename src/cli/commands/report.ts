@@ -58,7 +58,7 @@ function openRun(store: ResultsStore, name: string): RunFolder {
     throw new AssayError(
       'not-found',
       `${campaign.folder.id} is ${campaign.what}, not a run`,
-      `${campaign.where} It names the runs that have reports.`,
+      `${campaign.where} That file lists the runs that have reports.`,
     );
   }
 }

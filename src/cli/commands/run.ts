@@ -73,15 +73,29 @@ export function addRun(program: Command, session: Session): void {
     )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
     .addOption(recoveryFlag())
-    .addOption(choiceFlag('heal', 'majority-first also checks that a healed majority makes progress alone', HEALS))
-    .option('--audit', 'after each episode, read its keys at every node')
+    .addOption(
+      choiceFlag(
+        'heal',
+        'how faults are healed (majority-first heals a majority first, and checks that it makes progress alone)',
+        HEALS,
+      ),
+    )
+    .option('--audit', 'check for data loss: after each episode of faults, read its keys from every node')
     .option('--restart-crashed', 'start a node again if it crashes under load')
-    .addOption(integerFlag('most-faulty', 'most nodes that ever are traitors or crash', { min: 0, max: 99 }))
-    .option('--holds-threads', 'give Go a second processor, even if no nemesis holds a thread at a function')
+    .addOption(
+      integerFlag('most-faulty', 'maximum number of nodes that crash or are traitors in the whole run', {
+        min: 0,
+        max: 99,
+      }),
+    )
+    .option('--holds-threads', 'run Go programs on two simulated CPUs, as runs with thread pauses do')
     .optionsGroup('Verdict and results:')
     .addOption(checkBudgetFlag())
     .addOption(seedFlag())
-    .option('--turn-off <names>', 'defaults that an older run lacked; `assay replay` prints them')
+    .option(
+      '--turn-off <names>',
+      'turn off newer defaults, to repeat a run of an older Assay version; `assay replay` prints the names',
+    )
     .addOption(resultsFlag())
     .option('--json', "print the run's record as JSON")
     .addHelpOption(new Option('-h, --help', 'show this help'))

@@ -32,7 +32,7 @@ export function serveCommand(parent: Command, session: Session, port: Option): C
     .command('serve')
     .addOption(port)
     .option('--allow-host <name...>', "also answer requests for this host name, such as a proxy's", addHost)
-    .option('--static', `write the list as ${LIST_FILE} into the results, and start no server`)
+    .option('--static', `write the list of runs to ${LIST_FILE} in the results folder, instead of starting a server`)
     .addOption(resultsFlag())
     .action(async ({ port, results, allowHost = [], static: isStatic }: ServeFlags) => {
       if (isStatic) return await writeList(results, session);
@@ -55,5 +55,5 @@ async function writeList(results: string, session: Session): Promise<void> {
 
 function addHost(text: string, earlier: readonly string[] = []): readonly string[] {
   if (/^([\w.-]+|\[[\da-f:]+\])(:\d+)?$/i.test(text)) return [...earlier, text];
-  throw badValue('allow-host', text, 'Give the name alone, such as results.example.com.');
+  throw badValue('allow-host', text, 'Pass the name alone, such as results.example.com.');
 }

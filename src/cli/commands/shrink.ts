@@ -64,7 +64,7 @@ const LEAST_MS = 10_000;
 /** `assay shrink <run>`: reduces a failed run to a small schedule, and tells its story. */
 export function addShrink(program: Command, session: Session): void {
   const { simulated, real, waiting } = SHRINK_BUDGET_MS;
-  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${SERVER_TIME.leastMs / 1000}s or more for a hunt's run of a server, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
+  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${SERVER_TIME.leastMs / 1000}s or more for a simulated server, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
     .command('shrink <run>')
     .option(
@@ -73,13 +73,13 @@ export function addShrink(program: Command, session: Session): void {
     )
     .addOption(durationFlag('budget', `time limit for the command (default: ${budgets})`))
     .addOption(
-      integerFlag('jobs', 'simulated runs of your program at a time (default: one for each core)', {
+      integerFlag('jobs', 'number of concurrent simulated runs (default: one per core)', {
         min: 1,
         max: 1024,
       }),
     )
     .addOption(resultsFlag())
-    .option('--json', "print the smallest run's record and the steps to it as JSON")
+    .option('--json', "print the smallest run's record and the shrinking steps as JSON")
     .action(async (name: string, flags: ShrinkFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
       const folder = store.open(name);
@@ -90,7 +90,7 @@ export function addShrink(program: Command, session: Session): void {
       const found = { ...read, options, scheduled: withGivenOptions(read.scheduled, catalogue, command).options };
       const { rule } = found.failure;
       session.note(
-        `Shrinking ${[folder.id, ...(given.length > 0 ? ['with', ...given] : [])].join(' ')} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest so far.`,
+        `Shrinking ${[folder.id, ...(given.length > 0 ? ['with', ...given] : [])].join(' ')} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest run so far.`,
       );
       const steps: { name: string; runs: number; left: string }[] = [];
       const waits = mostlyWaits(traitsOf(record.options.backend, catalogue));
@@ -181,10 +181,12 @@ export function addShrink(program: Command, session: Session): void {
       const unshrunk = smallest ? undefined : keep({ ...found, options: found.scheduled });
       if (smallest) printRun(smallest, shrunk, session);
       if (end.skipsLastPhase)
-        session.print('No time was left to tell whether the cluster is stuck or slow. Its replay does.');
+        session.print(
+          'No time was left to check whether the cluster is stuck or only slow. Replay the run to find out.',
+        );
       if (smallest && gaveUp) session.print(gaveUp);
       if (unshrunk)
-        session.print(`${divergence ?? gaveUp} The verdict of ${folder.id} stands.\nIts schedule: ${unshrunk}`);
+        session.print(`${divergence ?? gaveUp} The verdict of ${folder.id} is unchanged.\nIts schedule: ${unshrunk}`);
       if (smallest && end.best && !hasLess(end.best, found)) session.print('Nothing before the violation was removed.');
       if (smallest && end.why && shrunk)
         session.print(`Shrink further: npx --no assay shrink ${runWord(store.path, smallest.id)}`);
@@ -219,7 +221,11 @@ function chosenFailure({ id, checks, options }: RunRecord, wanted: string | unde
   const chosen = broken.find(({ rule }) => sameName(rule, wanted ?? shown ?? ''));
   if (chosen || wanted === undefined) return chosen ?? first;
   const rules = [...new Set(broken.map(({ rule }) => rule))];
-  throw new AssayError('bad-argument', `${id} did not break ${wanted}`, `Give --rule one of: ${rules.join(', ')}.`);
+  throw new AssayError(
+    'bad-argument',
+    `${id} has no violation named ${wanted}`,
+    `Set --rule to one of: ${rules.join(', ')}.`,
+  );
 }
 
 function sizeOf({ nodes, timeLimitMs, schedule, concurrency, rate }: RunOptions): string {

@@ -39,11 +39,11 @@ export function addTrace(spec: Command, session: Session): void {
   const trace = spec
     .command('trace <trace...>')
     .description(
-      'check every step that nodes recorded against the specification: the steps of a run (its id, its folder or latest), or those in trace files (format: `assay docs traces`)',
+      'check every step that nodes recorded against the specification. Name a run (its id, its folder or latest) or trace files (format: `assay docs traces`)',
     )
     .option(
       '--spec <protocol>',
-      'protocol whose specification the trace must satisfy, or your own file in TypeScript, JavaScript, Quint or TLA+ (default: that of the run; for files raft)',
+      'protocol whose specification the trace must satisfy, or your own file in TypeScript, JavaScript, Quint or TLA+ (default: the protocol of the run, or raft for trace files)',
     )
     .addOption(
       new Option(

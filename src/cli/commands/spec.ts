@@ -63,7 +63,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
   const command = spec
     .command('check <protocol>')
     .description(
-      'explore every state of a bounded model: of a built-in protocol, or of your own file, such as ./paxos.ts or Paxos.tla. If a state violates an invariant, print a shortest path to it',
+      'explore every state of a bounded model. Name a built-in protocol or your own file, such as ./paxos.ts or Paxos.tla. If a state violates an invariant, print a shortest path to it',
     );
   addModelFlags(command);
   command
@@ -134,7 +134,7 @@ function addSimulate(spec: Command, session: Session): void {
   const command = spec
     .command('simulate <protocol>')
     .description(
-      'take random walks through a bounded model that has too many states to explore, also of your own file',
+      'take random walks through a bounded model that has too many states to explore. Name a built-in protocol or your own file',
     );
   addModelFlags(command);
   command

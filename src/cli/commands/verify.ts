@@ -34,11 +34,11 @@ const DEPTHS: readonly VerifyDepth[] = ['seal', 'files', 'histories', 'replay'];
 const HEADLINES = {
   valid: 'The certificate and its results are unchanged.',
   invalid: 'The certificate does not match, or something was changed after it was written:',
-  unknown: 'Nothing was changed as far as can be checked here.',
+  unknown: 'No change was found, but some checks were not possible here.',
 } as const;
 
 const SEAL_ONLY = 'The certificate is unchanged. The results were not checked.';
-const COVERED_ONLY = 'What the certificate covers is unchanged. It does not cover every file here.';
+const COVERED_ONLY = 'The files that the certificate covers are unchanged, but the folder also has other files.';
 
 /** How many sentences of one kind the terminal shows at most. */
 const MAX_SENTENCES = 12;
@@ -64,7 +64,7 @@ export function addVerify(program: Command, session: Session): void {
     )
     .option(
       '--plugins <names>',
-      'run these plugins of the working folder, named by their files, to judge their histories again; or all (default: none)',
+      'your plugins that may run to check histories again: their file names, or all (default: none)',
       (text, earlier: readonly string[] = []) => [...earlier, ...text.split(',').map((name) => name.trim())],
     )
     .addOption(resultsFlag())

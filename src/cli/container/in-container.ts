@@ -39,7 +39,7 @@ export async function runInContainer(
     }
     const code = await relaunch.run([...nodeArguments('../main'), ...args], process, writtenBy(places));
     if (places.exec === undefined && ![...Object.values<number>(EXIT), BISECT_SKIP].includes(code)) {
-      throw new AssayError('harness', `the container exited with code ${code}`, 'Give the engine more memory.');
+      throw new AssayError('harness', `the container exited with code ${code}`, 'Give the Docker engine more memory.');
     }
     session.exitCode = code;
   } catch (error) {
@@ -73,7 +73,11 @@ async function findContainer(lack: NeedsContainer, onProgress: (text: string) =>
     const ofEngine = error.code === 'no-engine' ? undefined : error.wayOut;
     const wayOut =
       ofEngine && process.platform === 'linux' ? `${ofEngine} Without a container: ${lack.wayOut}` : ofEngine;
-    throw new AssayError(lack.code, `${lack.message}. No container helps: ${error.message}`, wayOut ?? lack.wayOut);
+    throw new AssayError(
+      lack.code,
+      `${lack.message}. Assay cannot use a container instead: ${error.message}`,
+      wayOut ?? lack.wayOut,
+    );
   }
 }
 

@@ -34,5 +34,5 @@ function noticed(system: string, { steps, noticedBy }: KillHint): string {
     steps: `\`${system}-steps\``,
   };
   const by = `Noticed by ${checks[noticedBy] ?? `\`${noticedBy}\``}${steps?.safety ? ` (\`${steps.safety}\`)` : ''}`;
-  return steps ? `${by}. \`${system}-steps\` is blind to it: ${steps.blind}` : by;
+  return steps ? `${by}. \`${system}-steps\` cannot detect it: ${steps.blind}` : by;
 }

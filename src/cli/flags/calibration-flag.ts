@@ -11,7 +11,7 @@ const EXAMPLE = 'start=40s,restart=20s,election=5s,answer=30ms,rate=800';
 
 /** `--calibration`: a server's timings and rate, given by the user so that the campaign need not measure them. */
 export function calibrationFlag(): Option {
-  const description = `figures of the cluster, some or all: ${EXAMPLE} (default: measured)`;
+  const description = `use these timings instead of measuring the cluster; any of ${EXAMPLE} (default: measured)`;
   return new Option('--calibration <figures>', description).argParser(parseCalibration);
 }
 
@@ -36,7 +36,7 @@ function parseCalibration(text: string): Calibration {
     const value =
       figure === 'rate' ? (/^\d{1,6}$/.test(written) ? Number(written) : undefined) : parseDurationMs(written);
     if (figure === undefined || value === undefined || value < 0 || more.length > 0 || figure in calibration) {
-      throw badValue('calibration', text, `"${item}" is not valid. Give each figure at most once: ${EXAMPLE}.`);
+      throw badValue('calibration', text, `"${item}" is not valid. Set each timing at most once: ${EXAMPLE}.`);
     }
     calibration[figure] = Math.round(value);
   }

@@ -41,7 +41,10 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
       ),
     )
     .addOption(shardFlag())
-    .option(`--resume <${noun}>`, `continue an earlier ${noun} (its id, its folder or latest) with its own options`)
+    .option(
+      `--resume <${noun}>`,
+      `continue an earlier ${noun} (its id, its folder or latest) with its original options`,
+    )
     .optionsGroup('Results:')
     .addOption(seedFlag())
     .addOption(resultsFlag())
@@ -60,31 +63,35 @@ export function workloadFlag(): Option {
 
 /** `--verbose` of a command that prints a campaign. */
 export function verboseFlag(): Option {
-  return new Option('--verbose', 'also print the coverage, what was not tested, and whole commands');
+  return new Option(
+    '--verbose',
+    'also print coverage, where the time went, everything that was not tested, and more commands',
+  );
 }
 
 /** `--known` of a certification or a search. */
 export function knownFlag(): Option {
-  return new Option('--known <file>', 'failures that are counted, but do not change the exit code').argParser(
-    readKnownFailures,
-  );
+  return new Option(
+    '--known <file>',
+    'a file of known failures, which are counted but do not change the exit code',
+  ).argParser(readKnownFailures);
 }
 
 /** `--bugs` of a certification or a hunt. */
 export function bugsFlag(): Option {
   return new Option(
     '--bugs <folder>',
-    'keep each bug in this folder, replay them first, and say which are new, open, fixed or returned',
+    'store each bug in this folder, replay the stored bugs first, and report each as new, open, fixed or returned',
   );
 }
 
 function shardFlag(): Option {
   return new Option(
     '--shard <part>',
-    'only a part of the runs, such as 3/8: the third of eight; `assay merge` joins them',
+    'run only one part of the campaign, such as 3/8 for the third of eight; `assay merge` joins the parts',
   ).argParser((text) => {
     const [, index = 0, of = 0] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number);
-    if (index < 1 || index > of) throw badValue('shard', text, "Give the shard's number and the number of shards: 3/8");
+    if (index < 1 || index > of) throw badValue('shard', text, "Pass the shard's number and the number of shards: 3/8");
     return { index, of };
   });
 }
@@ -97,7 +104,7 @@ export function requireSameShards({ shard, resume, seed }: CampaignFlags, others
   throw new AssayError(
     'bad-argument',
     `--shard needs ${flags.join(' and ')}`,
-    `Give every shard the same seed, so that all plan the same campaign: --seed 7${'backend' in others ? ' --backend sim' : ''}`,
+    `Pass the same seed to every shard, so that all shards plan the same campaign: --seed 7${'backend' in others ? ' --backend sim' : ''}`,
   );
 }
 

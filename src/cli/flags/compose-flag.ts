@@ -57,10 +57,12 @@ function introduce(command: Command, session: Session): void {
   if (setup.leftOut.length > 0) session.note(['Not carried over:', ...setup.leftOut].join('\n  '));
   if (ofShell.size === 0) return;
   session.note(
-    `The services get your shell's ${[...ofShell].join(', ')}, and so must a replay. Results have these values only where a log or an error shows them.`,
+    `The services get your shell's ${[...ofShell].join(', ')}. A replay needs the same values. Assay does not store them, but they may appear in logs and errors.`,
   );
   if (process.platform !== 'linux')
-    session.note('For the simulator, put them into .env beside the compose file: its container does not get them.');
+    session.note(
+      'For the simulator, put these variables into .env next to the compose file, because Assay runs in a container without them.',
+    );
 }
 
 /**

@@ -13,9 +13,9 @@ export function signKeyFlag(): Option {
 export function noteUnusedKey(key: KeyObject | undefined, { record }: Campaign, session: Session): void {
   if (key === undefined) return;
   if (!record.plan) session.noteUnused('--sign-key', 'only a certification has a certificate');
-  else if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; give the key to `assay merge`');
+  else if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; pass the key to `assay merge`');
   else if (!record.finished)
-    session.noteUnused('--sign-key', 'an unfinished campaign has no certificate; give the key to --resume');
+    session.noteUnused('--sign-key', 'an unfinished campaign has no certificate; pass the key to --resume');
 }
 
 export function publicKeyFlag(): Option {

@@ -40,7 +40,10 @@ export function addTraceFlags(command: Command): void {
   add(command, 'tla', [
     configFlag(),
     namesFlag('unrecorded', 'actions that may happen between events, separated by commas'),
-    integerFlag('max-unrecorded', 'largest number of them before each event (default: 1)', { min: 1, max: 1000 }),
+    integerFlag('max-unrecorded', 'maximum number of unrecorded actions before each event (default: 1)', {
+      min: 1,
+      max: 1000,
+    }),
     durationFlag('timeout', 'time limit of TLC (default: none)'),
   ]);
 }
@@ -60,7 +63,7 @@ export function optionsFor(language: Language | undefined, command: Command): Op
     const group = Object.values(GROUPS).find(({ heading }) => heading === flag.helpGroupHeading);
     if (group === undefined || command.getOptionValue(flag.attributeName()) === undefined) continue;
     if (group.languages.some((each) => each === language)) continue;
-    throw new AssayError('bad-argument', `${flag.long} needs ${group.needs}`, 'Name such a file, or leave it out.');
+    throw new AssayError('bad-argument', `${flag.long} needs ${group.needs}`, 'Name such a file, or remove the flag.');
   }
   const { invariant: invariants, const: constants, timeout: timeoutMs, ...others } = command.opts<Flags>();
   if (others.maxUnrecorded !== undefined && others.unrecorded === undefined) {
@@ -77,17 +80,14 @@ function modelFlags(): Option[] {
   return [
     namesFlag(
       'invariant',
-      'invariants that each state must satisfy, separated by commas; they replace those of a .cfg',
+      'invariants that each state must satisfy, separated by commas; replaces the invariants in a .cfg file',
     ),
     new Option(
       '--const <name=value>',
       "value of a constant, in the specification's language: N=3; may be repeated",
     ).argParser(constant),
-    new Option(
-      '--init <action>',
-      'action that gives the first state (default: init; in TLA+ that of the .cfg, or Init)',
-    ),
-    new Option('--step <action>', 'action that must make each step (in TLA+ by default that of the .cfg, or Next)'),
+    new Option('--init <action>', 'the initial action (default: init in Quint; from the .cfg file or Init in TLA+)'),
+    new Option('--step <action>', 'the next-state action (default in TLA+: from the .cfg file, or Next)'),
   ];
 }
 

@@ -54,7 +54,7 @@ export function parsePluginSpec(flag: string, text: string): PluginSpec {
       flag,
       text,
       'it takes one name',
-      `Give --${flag} ${only.name}, or an option as ${second.name}=VALUE.`,
+      `Pass --${flag} ${only.name}, or an option as ${second.name}=VALUE.`,
     );
   }
   return only;
@@ -74,7 +74,7 @@ function addOption(flag: string, text: string, options: Record<string, string>, 
   const equals = item.indexOf('=');
   const name = equals < 0 ? item : item.slice(0, equals);
   if (name === '') throw badSpec(flag, text, 'an option has no name', 'Write NAME:option=value,option=value.');
-  if (name in options) throw badSpec(flag, text, `"${name}" is given twice`, `Give "${name}" once.`);
+  if (name in options) throw badSpec(flag, text, `"${name}" is given twice`, `Pass "${name}" once.`);
   options[name] = equals < 0 ? '' : item.slice(equals + 1);
 }
 

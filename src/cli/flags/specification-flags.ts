@@ -65,7 +65,7 @@ export function modelFlags(): Option[] {
       1,
       9,
     ),
-    number('changes', `number of changes of the configuration, for the same features (default: 1)`, 0, 16),
+    number('changes', `number of membership changes, for the same features as --members (default: 1)`, 0, 16),
     number('views', 'highest view; the first is 0', 0, 16),
     new Option(
       '--traitors <nodes>',
@@ -114,14 +114,14 @@ function boundsOf({ defaults, others }: Protocol): (keyof Bounds)[] {
 function traitors(text: string): number[] {
   const names = text === 'none' ? [] : text.split(',').map((name) => name.trim());
   if (!names.every((name) => /^n[1-9]$/.test(name)))
-    throw badValue('traitors', text, 'Give names such as n1,n3, or "none".');
+    throw badValue('traitors', text, 'Pass names such as n1,n3, or "none".');
   return [...new Set(names.map((name) => Number(name.slice(1)) - 1))].sort((left, right) => left - right);
 }
 
 function ownBounds(text: string, before: ModelFlags['bound']): Record<string, number> {
   const given = text.split(',').map((each) => {
     const [, name, value] = /^\s*([^=\s]+)\s*=\s*(\d{1,9})\s*$/.exec(each) ?? [];
-    if (name === undefined) throw badValue('bound', text, 'Give a name and a whole number, such as ballots=2.');
+    if (name === undefined) throw badValue('bound', text, 'Pass a name and a whole number, such as ballots=2.');
     return [name, Number(value)];
   });
   return { ...before, ...Object.fromEntries(given) };
@@ -218,8 +218,8 @@ function ownBoundsGiven(name: string, { defaults }: Protocol, flags: ModelFlags,
     mustBeKnown(name, 'bound', word, defaults);
     if (typeof defaults[word as keyof Bounds] !== 'number') throw badValue('bound', text, `${word} is not a number.`);
     if (word in flags && [...PROTOCOLS.values()].flatMap(boundsOf).includes(word as keyof Bounds))
-      throw badValue('bound', text, `Give it or --${word}, but not both.`);
-    if (word === 'nodes' && value > MOST_NODES) throw badValue('bound', text, `Give at most ${MOST_NODES} nodes.`);
+      throw badValue('bound', text, `Pass either this bound or --${word}, but not both.`);
+    if (word === 'nodes' && value > MOST_NODES) throw badValue('bound', text, `Pass at most ${MOST_NODES} nodes.`);
   }
   return bound;
 }

@@ -104,7 +104,7 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
       throw new AssayError(
         'plugin',
         `system ${chosen?.name} has an option "${name}", which is a flag of \`assay ${command.name()}\` itself`,
-        'Give the option another name.',
+        'Rename the option in the adapter.',
       );
     }
     const flag = new SystemFlag(name, descriptions, isOwn(written));
@@ -132,7 +132,7 @@ export async function addFlagsOfStoredSystem(
 ): Promise<readonly string[]> {
   command.addHelpText(
     'after',
-    `\nThe system's options, such as --bin or --source, replace those of the run: \`assay run SYSTEM --help\` lists them.\nIf this command has a flag of the same name, write --${SYSTEM_FLAG_PREFIX}NAME.`,
+    `\nTo override a system option of the stored run, pass its flag, such as --bin or --source.\n\`assay run SYSTEM --help\` lists these flags.\nIf this command has a flag of the same name, write --${SYSTEM_FLAG_PREFIX}NAME.`,
   );
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const given = words.slice(0, end).flatMap((word) => /^--[^=]+/.exec(word) ?? []);
@@ -217,7 +217,7 @@ function showFlagsOfChosenSystem(command: Command, systems: readonly string[]): 
   command.addHelpText('after', () => {
     if (chosen() !== undefined) return '';
     const [example = 'SYSTEM'] = systems.includes('raft') ? ['raft'] : systems;
-    return `\nEach system has options of its own, which \`assay ${command.name()} ${example} --help\` shows.\nSystems: ${systems.join(', ')}\nIn place of a system, --compose FILE runs the test commands of a compose file's images.`;
+    return `\nEach system has its own options, which \`assay ${command.name()} ${example} --help\` shows.\nSystems: ${systems.join(', ')}\nTo run the test commands in a compose file's images, pass --compose FILE instead of a system.`;
   });
 }
 

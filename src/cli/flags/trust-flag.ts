@@ -1,5 +1,5 @@
 import { Option } from 'commander';
 
 export function trustFlag(): Option {
-  return new Option('--trust', 'run the code in an archive that `replay --pack` has written');
+  return new Option('--trust', 'allow running the code in an archive that `replay --pack` has written');
 }

@@ -14,7 +14,7 @@ export function durationFlag(flag: string, description: string, defaultMs?: numb
 function parseDuration(flag: string, text: string): number {
   const milliseconds = parseDurationMs(text);
   if (milliseconds === undefined || milliseconds <= 0) {
-    throw badValue(flag, text, 'Give a duration above zero: 60 (seconds), 250ms, 5s, 1.5m, 1h.');
+    throw badValue(flag, text, 'Pass a duration above zero: 60 (seconds), 250ms, 5s, 1.5m, 1h.');
   }
   return milliseconds;
 }
@@ -24,7 +24,7 @@ export function integerFlag(flag: string, description: string, bounds: { min: nu
   return new Option(`--${flag} <number>`, description).argParser((text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < bounds.min || value > bounds.max) {
-      throw badValue(flag, text, `Give a whole number from ${bounds.min} to ${bounds.max}.`);
+      throw badValue(flag, text, `Pass a whole number from ${bounds.min} to ${bounds.max}.`);
     }
     return value;
   });
@@ -38,7 +38,7 @@ export function rateFlag(flag: string, description: string): Option {
   return new Option(`--${flag} <number>`, description).argParser((text) => {
     const value = Number(text);
     if (text.trim() === '' || !Number.isFinite(value) || value <= 0 || value > MAX_RATE) {
-      throw badValue(flag, text, `Give a number above zero, up to ${MAX_RATE}.`);
+      throw badValue(flag, text, `Pass a number above zero, up to ${MAX_RATE}.`);
     }
     return value;
   });

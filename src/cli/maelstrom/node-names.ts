@@ -29,7 +29,7 @@ export function nodesOf(flags: TestFlags, session: Pick<Session, 'noteUnused'>):
     .filter((name) => name !== '');
   const problem = problemOf(names);
   if (problem) {
-    throw new AssayError('bad-argument', `${naming} ${problem}`, 'Give --nodes n1,n2,n3, or a number: --node-count 3.');
+    throw new AssayError('bad-argument', `${naming} ${problem}`, 'Pass --nodes n1,n2,n3, or a number: --node-count 3.');
   }
   const nodes = { nodes: names.length, firstNode: names.includes('n0') ? 0 : 1 } as const;
   const used = runNodes(nodes);
@@ -50,7 +50,7 @@ function linesOf(file: string | undefined): string[] {
   try {
     return file === undefined ? [] : readFileSync(file, 'utf8').split('\n');
   } catch (error) {
-    const wayOut = 'Name a file with one node on each line, or give --node-count.';
+    const wayOut = 'Name a file with one node on each line, or pass --node-count.';
     throw new AssayError('bad-file', `cannot read --nodes-file ${file}: ${messageOf(error)}`, wayOut, { cause: error });
   }
 }

@@ -103,7 +103,7 @@ function flagGroups(): Record<string, Option[]> {
     'Nodes:': [
       new Option('--bin <file>', 'the program of a node').makeOptionMandatory(),
       integerFlag('node-count', 'nodes n0, n1, … (default: five, n1 to n5)', { min: 1, max: MOST_NODES }),
-      new Option('-n, --node <name>', 'the name of a node; give it once for each').argParser(
+      new Option('-n, --node <name>', 'the name of a node; repeat the flag for each node').argParser(
         (name, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
       ),
       new Option('--nodes <names>', 'the names of the nodes, separated by commas'),
@@ -115,12 +115,14 @@ function flagGroups(): Record<string, Option[]> {
       orZero(rateFlag('rate', 'requests per second, across all clients; 0 sends none')).default(5),
       new Option('--concurrency <number>', 'number of clients; 2n is two for each node').default('1n'),
       integerFlag('key-count', 'transactions and kafka: keys in use at a time', POSITIVE),
-      integerFlag('max-txn-length', 'transactions: maximum number of steps in each', POSITIVE).default(4),
+      integerFlag('max-txn-length', 'transactions: maximum number of steps per transaction', POSITIVE).default(4),
       integerFlag('max-writes-per-key', 'transactions and kafka: writes until a key is replaced', POSITIVE).default(16),
     ],
     'Network and faults:': [
       millisecondsFlag('latency', 'mean delay of messages between servers').default(0),
-      choiceFlag('latency-dist', 'how it varies', ['constant', 'uniform', 'exponential']).default('constant'),
+      choiceFlag('latency-dist', 'distribution of the latency', ['constant', 'uniform', 'exponential']).default(
+        'constant',
+      ),
       choiceFlag('topology', 'broadcast: the neighbours that each node is given', TOPOLOGIES).default('grid'),
       new Option(
         '--nemesis <faults>',
@@ -144,7 +146,7 @@ function flagGroups(): Record<string, Option[]> {
     'Only in Assay:': [
       orZero(rateFlag('max-msgs-per-op', 'limit on messages between servers for each operation')),
       millisecondsFlag('max-median-latency', 'broadcast and g-set: limit on the median of the stable latencies'),
-      millisecondsFlag('max-latency', 'broadcast and g-set: limit on their maximum'),
+      millisecondsFlag('max-latency', 'broadcast and g-set: limit on the highest stable latency'),
       new Option('--mapping <name>', "how to read messages as Raft's: auto, none, tutorial, or a JSON file"),
       new Option('--durable', 'nodes keep their state in their folder, so they must survive a kill'),
       checkBudgetFlag(),
@@ -160,13 +162,13 @@ function millisecondsFlag(flag: string, description: string): Option {
   return new Option(`--${flag} <milliseconds>`, description).argParser((text) => {
     const milliseconds = parseDurationMs(/\d$/.test(text) ? `${text}ms` : text);
     if (milliseconds !== undefined) return milliseconds;
-    throw badValue(flag, text, 'Give milliseconds, such as 100, or a time with its unit, such as 1s.');
+    throw badValue(flag, text, 'Pass milliseconds, such as 100, or a time with its unit, such as 1s.');
   });
 }
 
 function parseShare(text: string): string {
   if (text === 'total' || (/^[\d.]+$/.test(text) && Number(text) <= 1)) return text;
-  throw badValue('availability', text, 'Give total, or a share from 0 to 1, such as 0.9.');
+  throw badValue('availability', text, 'Pass total, or a share from 0 to 1, such as 0.9.');
 }
 
 function orZero(flag: Option): Option {

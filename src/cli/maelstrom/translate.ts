@@ -99,7 +99,7 @@ function workloadOptions({ name, options }: Workload, { flags, session, unused }
   const taken = wanted.flatMap(([flag, option, value]) => {
     // `lin-kv` also has `keys` and `uses`, but Maelstrom's flags do not apply to it.
     if (has(option) && name !== 'lin-kv') return [[option, value]];
-    unused(flag, `it means nothing for the workload ${name}`);
+    unused(flag, `it does not apply to the workload ${name}`);
     return [];
   });
   return texts(Object.fromEntries(taken));
@@ -132,7 +132,7 @@ function clients(text: string, nodes: number): number {
   const [, number, each] = /^(\d+)(n?)$/.exec(text) ?? [];
   const total = Number(number) * (each ? nodes : 1);
   if (total >= 1 && total <= MOST_CLIENTS) return total;
-  throw badValue('concurrency', text, `Give 1 to ${MOST_CLIENTS} clients: 10 in all, or 2n for two on each node.`);
+  throw badValue('concurrency', text, `Pass 1 to ${MOST_CLIENTS} clients: 10 in all, or 2n for two on each node.`);
 }
 
 /** The defined values as strings, as a command line would give them. */

@@ -10,7 +10,11 @@ import { AssayError } from '../../core/kernel/errors.js';
 export async function hostedSystem(name: string): Promise<System> {
   const system = /^[a-z][a-z0-9-]*$/.test(name) ? await load(name) : undefined;
   if (system && nodeTraitsOf(system).hosted) return system;
-  throw new AssayError('unknown-name', `there is no hosted system "${name}"`, 'Name raft, pbft or one of src/systems.');
+  throw new AssayError(
+    'unknown-name',
+    `there is no TypeScript state machine named "${name}"`,
+    'Name raft, pbft or one of src/systems.',
+  );
 }
 
 async function load(name: string): Promise<System | undefined> {

@@ -14,21 +14,21 @@ export function describeEstimate({ neededMs, isRough, isEndless, budgetMs }: Est
   const budget = `the budget of ${budgetMs % 60_000 === 0 ? `${budgetMs / 60_000} min` : `${Math.round(budgetMs / 1000)} s`}`;
   const unless = failFast ? ', unless it finds a violation' : '';
   if (neededMs === undefined) {
-    const limit = hasBudget ? ` It ends with ${budget} at the latest.` : '';
+    const limit = hasBudget ? ` It stops when ${budget} is used up.` : '';
     return `It is not known yet how long this campaign needs.${limit}`;
   }
   const time = `${isRough ? 'roughly' : 'about'} ${describeTime(neededMs)}`;
-  const advice = `Give --budget ${Math.ceil((MARGIN * neededMs) / 60_000)}m, or continue later with --resume.`;
+  const advice = `Pass --budget ${Math.ceil((MARGIN * neededMs) / 60_000)}m, or continue later with --resume.`;
   if (isEndless) {
-    if (!hasBudget) return `This search goes on until you end it${unless}.`;
+    if (!hasBudget) return `This search runs until you stop it${unless}.`;
     return neededMs <= budgetMs
-      ? `This search will use ${budget}${unless}. That suffices for a verdict.`
-      : `This search needs ${time} for a verdict, so ${budget} does not suffice. ${advice}`;
+      ? `This search will use ${budget}${unless}. That is enough for a verdict.`
+      : `This search needs ${time} for a verdict, so ${budget} is not enough. ${advice}`;
   }
-  const takes = `This campaign needs ${time} in all${unless}.`;
+  const takes = `This campaign needs ${time} in total${unless}.`;
   if (!hasBudget) return takes;
-  if (neededMs > budgetMs) return `${takes} So ${budget} does not suffice. ${advice}`;
-  return `${takes} So ${budget} ${MARGIN * neededMs > budgetMs ? 'should just suffice' : 'suffices'}.`;
+  if (neededMs > budgetMs) return `${takes} So ${budget} is not enough. ${advice}`;
+  return `${takes} So ${budget} ${MARGIN * neededMs > budgetMs ? 'should be just enough' : 'is enough'}.`;
 }
 
 /** Below five minutes, whole minutes would be too coarse. */

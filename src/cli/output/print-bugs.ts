@@ -41,10 +41,10 @@ export function bugLines(
       replay && `  Replay: ${replay}`,
       bisect && `  Bisect: ${bisect}`,
       bisect?.includes('make ||') && pc.dim(`    ${BISECT_ADVICE}`),
-      replay && pc.dim(`  To accept it, write a reason into ${reason}`),
+      replay && pc.dim(`  To accept this bug as known, write a reason into ${reason}`),
       verdict === 'unknown' &&
         bugs.nights.length > 0 &&
-        pc.dim(`  If it stays undecided, write a reason into ${reason}, or delete its folder.`),
+        pc.dim(`  If this bug stays undecided, accept it by writing a reason into ${reason}, or delete its folder.`),
     ];
   };
   const unexplained = describeUnexplained(bugs);
@@ -52,6 +52,7 @@ export function bugLines(
     ...shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) && !verbose ? [] : linesOf(news))),
     unexplained && `\n${unexplained}`,
     ...runsOfUnaccepted(bugs).others.map((runId) => reportLine(results, runId)),
-    shard && `\nA shard does not change ${bugs.folder}. \`assay merge\` does, and gives new bugs their lasting names.`,
+    shard &&
+      `\nA shard does not change ${bugs.folder}. \`assay merge\` updates that folder, and gives new bugs their permanent names.`,
   ];
 }

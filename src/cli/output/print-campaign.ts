@@ -44,6 +44,7 @@ import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
+import { plainName } from '../../results/words/plain-name.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
@@ -105,7 +106,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     for (const line of all) if (typeof line === 'string') session.print(line);
   };
   if (record.profile === BUG_REPLAY) {
-    const tries = `${verdictWord(verdict)}: ${count(runsIn(tallyOf(record)), 'try', 'tries')} of ${record.system}, in ${time}.`;
+    const tries = `${verdictWord(verdict)}: ${count(runsIn(tallyOf(record)), 'attempt')} of ${record.system}, in ${time}.`;
     print([
       changed,
       tries,
@@ -127,7 +128,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   ];
   const lines = [
     changed,
-    `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} except for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     unknownLine(record),
     !record.search && describeTested(record),
     ...describeBackends(record).map((text) => `  ${text}`),
@@ -148,7 +149,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),
     ...caveatLines(record, place),
-    ...byReason(untested).map((text) => `Not tested: ${text}`),
+    ...byReason(untested.map(plainName)).map((text) => `Not tested: ${text}`),
     !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(page) && unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
@@ -216,7 +217,7 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
       record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
     marked !== '' && `${pc.yellow('not counted as violations')}: ${marked}`,
-    unjudged !== '' && `${pc.dim('not checked')}: ${unjudged}`,
+    unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
   ];
 }
 
@@ -244,7 +245,8 @@ function headlineOf(record: CampaignRecord): string {
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
   const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
-  if (invalid <= 0 && record.bugs?.verdict === 'invalid') return `a bug occurred, and no other violation in ${runs}`;
+  if (invalid <= 0 && record.bugs?.verdict === 'invalid')
+    return `a stored bug occurred again, but no other violation in ${runs}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
   const found =
     search && !record.bugs ? count(byCause(record).length, 'violation', 'different violations') : 'a violation';
@@ -256,7 +258,7 @@ function unknownLine(record: CampaignRecord): Line {
   const tally = tallyOf(record);
   const unknown = describeUnknown(tally);
   if (unknown === undefined || record.search || record.verdict !== 'valid') return unknown;
-  return `${unknown} The verdict rests on the other ${grouped(byVerdict(tally).valid)}.`;
+  return `${unknown} The verdict is based on the other ${grouped(byVerdict(tally).valid)}.`;
 }
 
 /** The failures of a search, the most frequent first. */
@@ -290,14 +292,14 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
         origin &&
         (shown?.runId === origin
           ? `  Shrink: ${shrinkCommand(failure, results, origin)}`
-          : `  ${story?.isWhole ? 'Turned into a schedule, but not made smaller' : 'Shrunk from'}: ${origin}`),
+          : `  ${story?.isWhole ? 'Converted to a schedule, but not shrunk' : 'Shrunk from'}: ${origin}`),
       !isBrief &&
         story?.isUnfinished &&
         story.runId !== origin &&
         `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx --no assay shrink ${runWord(results, story.runId)}`,
       failure.unstored &&
         !(isBrief && failure.gaveUp) &&
-        `  ${failure.gaveUp ? 'Its schedule' : 'Smallest so far'}: ${fromHere(failure.unstored, results)}`,
+        `  ${failure.gaveUp ? 'Its schedule' : 'Replay the smallest run so far'}: ${fromHere(failure.unstored, results)}`,
       ...signs.flatMap((sign) => [
         `  ${describeSign(sign, failure)}`,
         sign.smallest && `  ${replayLine(sign.smallest, place)}`,
@@ -320,7 +322,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
     ...causes
       .slice(0, MOST.causes)
       .flatMap(({ name, verdict, runs: alike, shortest }) => [
-        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
+        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${plainName(alike[0]?.title ?? '')}`,
         `  ${shortest.headline}`,
         shortest.unusual && renderUnusual(shortest.unusual),
         reportLine(place.results, shortest.runId),
@@ -345,7 +347,7 @@ function doubtLines(record: CampaignRecord, place: Place): Line[] {
     if (!reason || !first || isListed || (!showsAll && (reason === 'thin-evidence' || reason === 'probe-failed')))
       return [];
     return [
-      `\n${describeUnknownRuns(row)}, first in ${first.title}`,
+      `\n${describeUnknownRuns(row)}, first in ${plainName(first.title)}`,
       `  ${withoutJson(first.summary)}`,
       ...runIds.slice(0, MOST.failures).map((runId) => reportLine(place.results, runId)),
       first.replay && replayLine({ replay: first.replay, runId: runIds[0] }, place),

@@ -11,7 +11,7 @@ import type { Session } from '../session.js';
 
 /** A verdict or a caveat as a word that stands out on a terminal. */
 export function verdictWord(mark: Mark): string {
-  return paintsOf(pc)[mark](mark.replace('-', ' '));
+  return paintsOf(pc)[mark](mark === 'not-judged' ? 'not checked' : mark);
 }
 
 export function printChecks(checks: readonly CheckResult[], session: Session): void {

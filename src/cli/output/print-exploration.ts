@@ -110,5 +110,5 @@ export const CALM = { phase: 'checking', elapsedUs: 0, totalUs: 0, ok: 0, fail: 
 
 /** The progress line of a breadth-first search. */
 export function searchProgress({ depth, distinct, open }: Readonly<Record<'depth' | 'distinct' | 'open', number>>) {
-  return { ...CALM, text: `level ${depth}, ${count(distinct, 'distinct state')}, ${count(open, 'unexplored one')}` };
+  return { ...CALM, text: `level ${depth}, ${count(distinct, 'distinct state')}, ${count(open, 'unexplored state')}` };
 }

@@ -16,15 +16,15 @@ export function nextSteps(session: Session): Look {
       const node = stop.nodes.find((id) => running.includes(id)) ?? running[0];
       const living = stop.crash ? running.find((id) => !stop.nodes.includes(id)) : node;
       const steps = [
-        ['--files DIR', "write each node's files, and say what was unsynced or lost"],
+        ['--files DIR', "write each node's files, and list what was unsynced or lost"],
         ['--pcap FILE', 'write the traffic so far, for Wireshark'],
         ...([...nodes.values()].some(isJavaScript) ? [['--inspect', 'set breakpoints in Chrome or an editor']] : []),
         ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back']] : []),
-        ...(node ? [['--core', 'write cores for gdb or Delve']] : []),
-        ...(living ? [[`--exec ${living} COMMAND`, 'run your own tool there, or a shell']] : []),
+        ...(node ? [['--core', 'write core dumps for gdb or Delve']] : []),
+        ...(living ? [[`--exec ${living} COMMAND`, 'run a command or a shell on that node']] : []),
         ['--at MOMENT', `stop elsewhere: 1.25s, step:3${node ? ', function:NAME, log:TEXT' : ''}`],
       ];
-      session.print('\nTo go on, add:');
+      session.print('\nTo see more, add one of these flags:');
       for (const [flag = '', effect] of steps) session.print(`  ${flag.padEnd(20)}${effect}`);
       session.print('Explain: npx --no assay docs debug');
     },

@@ -17,7 +17,9 @@ export function printTraceChecks(
   if (parts === undefined) return;
   for (const remark of parts.remarks) session.print(`  ${remark}`);
   if (parts.checked.length > 0) session.print(`  Checked: ${parts.checked.join(', ')}.`);
-  session.print(`  Needed most: ${neededMost(parts.needs)}. --json says what each rule needs.`);
+  session.print(
+    `  To check more rules, the trace needs: ${neededMost(parts.needs)}. --json lists what each rule needs.`,
+  );
 }
 
 /** Lists what the most rules need from the trace: "starts (20 rules), all commits (8 rules)". */

@@ -57,7 +57,7 @@ function valuesOf(words: readonly string[]): Record<string, unknown> {
 
 export function usage(): string {
   const rows = [
-    ['--trace', "also write the node's steps to standard output, for Assay's check of conformance"],
+    ['--trace', "also write the node's steps to standard output, for Assay's conformance check"],
     ['--data-dir FOLDER', 'keep the log in FOLDER/NODE (default: $ASSAY_DATA_DIR, or a temporary folder)'],
     ...RAFT_FLAGS.map(({ flag, schema }) => {
       const preset = schema.parse(undefined);

@@ -47,7 +47,7 @@ function serve({ options, trace, dataDir }: Arguments): void {
       if (line.trim() === '') return;
       const message = messageSchema.safeParse(orUndefined(() => JSON.parse(line.trim())));
       if (message.success) node.receive(message.data);
-      else log('warn', `ignored a line that is no message: ${line.slice(0, 200)}`);
+      else log('warn', `ignored a line that is not a message: ${line.slice(0, 200)}`);
     })
     .on('close', () => {
       output.flush();

@@ -38,7 +38,7 @@ ${headOf(name, `${basename(program)} in the simulator.`, lender)}${isByzantine ?
   node: {
     program: ${literal(isPath ? urlFrom(folder, program) : program, '')},
     // Nodes reach each other by their ids as host names: n1, n2, … They keep their data in /assay/data.
-    ${TODO}write the server's own arguments. The first word is only its name for itself.
+    ${TODO}write the server's own arguments. The first item is only the program name (argv[0]).
     command: ({ id, nodes }) => [${quoted(basename(program))}, '--id', id, '--data', '/assay/data', '--peers', nodes.join(',')],
     ${TODO}name the port on which the server answers HTTP.
     clientPort: ${lender?.clientPort.usual ?? GUESSED_PORT},
@@ -101,14 +101,16 @@ export function composedSource(
     ]
       .map((line) => line.replace(/\s+/g, ' '))
       .join('\n'),
-    `/** What each node runs. An empty command stands for that of the image. */
+    `/** What each node runs. An empty command means the default command of the image. */
 const COMMANDS: Record<string, NodeCommand> = ${literal(
       byNode((member) => commandOf(member, folder)),
       '',
       120,
     )};`,
     ...(checks
-      ? [`/** They must pass before a run begins. */\nconst HEALTH_CHECKS = ${literal(checks, '', 120)};`]
+      ? [
+          `/** These health checks must pass before a run begins. */\nconst HEALTH_CHECKS = ${literal(checks, '', 120)};`,
+        ]
       : []),
     `/** How to start the cluster, call it and observe it: \`npx --no assay run ${name} --backend ${isByzantine ? 'sim' : 'docker'}\`. */
 export default defineSystem({
@@ -118,12 +120,12 @@ ${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')
     image: ${literal(common.image, '    ')},
     command: ({ id }) => COMMANDS[id] as NodeCommand,
     ${todo(guessesPort, common.clientPort === undefined ? 'name the port for clients. The compose file has none.' : 'check the port for clients. It is a guess.')}clientPort: ${common.clientPort ?? GUESSED_PORT},${common.ports ? `\n    ports: ${literal(common.ports, '    ')},` : ''}
-    ${todo(!known, 'check the ports between the nodes. They are a guess, and delays apply only to them.')}peerPorts: ${literal(peerPorts, '    ')},
-    ${dataFolder === undefined ? `${TODO}name the folder with the server's data, for power failures and bad disks.\n    // dataFolder: '/data',` : `${todo(guessesFolder, "check the folder with the server's data. It is a guess, and disk faults affect no other.")}dataFolder: ${quoted(dataFolder)},`}
+    ${todo(!known, 'check the ports between the nodes. They are a guess. Network delays apply only to these ports.')}peerPorts: ${literal(peerPorts, '    ')},
+    ${dataFolder === undefined ? `${TODO}name the folder with the server's data, for power failures and bad disks.\n    // dataFolder: '/data',` : `${todo(guessesFolder, "check the folder with the server's data. It is a guess. Disk faults affect only this folder.")}dataFolder: ${quoted(dataFolder)},`}
     perNode: ${literal(perNode, '    ', 120)},
     immune: ${literal(known?.isInGo ? { 'clock-jump': inGo, 'disk-slow': inGo } : {}, '    ')},
   },${companions.length > 0 ? `\n  companions: ${literal(companionsOf(companions, folder), '  ', 120)},` : ''}
-  // If the images have test commands: this runs them with --workload test-commands, or by default without \`offers\` and \`client\`.
+  // If the images have test commands, enable this and pass --workload test-commands. That is the default if you remove \`offers\` and \`client\`.
   // testCommands: true,
 ${known ? lentClient(known, known.todos(first.settings)) : ownClient(health?.port === common.clientPort ? (health?.path ?? '/') : '/', isByzantine)}
   limits: { leastNodes: ${members.length}, mostNodes: ${members.length}${runDefaults ? `, runDefaults: ${literal(runDefaults, '')}` : ''} },${
@@ -193,7 +195,7 @@ function importsOf(known: KnownServer | undefined, more: readonly string[], isBy
 function headOf(name: string, description: string, known: KnownServer | undefined): string {
   return `  name: '${name}',
   description: ${quoted(description)},
-  // Each field becomes an option of the command line.
+  // Each field becomes a command-line flag.
   options: z.object({}),
   offers: ${literal(known?.offers ?? ['read', 'write'], '  ')},`;
 }
@@ -213,7 +215,7 @@ function ownClient(statusPath: string, isByzantine = false): string {
         ${TODO}write the requests that read and write a key.
         f === 'read' ? { path: \`/kv/\${key}\` } : { method: 'PUT', path: \`/kv/\${key}\`, body: value },
       outcome(status, body, { f }) {
-        ${TODO}read the answers. Return 'elsewhere' only for errors after which the operation surely did not happen.
+        ${TODO}read the answers. Return 'elsewhere' only for errors after which the operation definitely did not happen.
         if (f === 'read' && status === 404) return outcomes.ok(null);
         if (status < 200 || status > 299) return outcomes.unknown(\`status \${status}\`);
         return f === 'read' ? outcomes.ok(z.json().parse(typeof body === 'string' ? JSON.parse(body) : body)) : outcomes.ok();

@@ -18,7 +18,7 @@ export const BYZANTINE_IMPORTS = ['canonicalJson', 'mostTraitors', 'outcomes'];
 export function byzantineFields(isOwn: boolean): string {
   const note = isOwn ? TODO : '// For your own replicas, ';
   return `  promises: {
-    // Hunts then include traitors. Without \`durable\`, a node that has crashed counts as one.
+    // Hunts then include traitors. Without \`durable\`, a node that has crashed counts as a traitor.
     ${note}check how many traitors the cluster tolerates, and how many nodes can serve clients.
     byzantine: (_options, nodes) => ({ traitors: mostTraitors(nodes), quorum: nodes - mostTraitors(nodes)${isOwn ? '' : ', durable: true'} }),
   },
@@ -36,7 +36,7 @@ export function byzantineFields(isOwn: boolean): string {
           const asked = nodes.map(async (node) => {
             const reply = await requests.request(node, request);
             if (reply.kind !== 'answered') return;
-            // The body is a text, unless its Content-Type says JSON.
+            // The body is parsed if its Content-Type is JSON. Otherwise it is a string.
             ${note}read the answer. Leave out what differs between honest replicas, such as signatures.
             const answer = z.object({ value: z.json() }).safeParse(reply.body).data;
             if (reply.status !== 200 || answer === undefined) {
@@ -74,7 +74,7 @@ export function standInSource(name: string): string {
 export default defineSystem({
   name: '${name}',
   description: 'Registers on replicas that tolerate traitors.',
-  // Each field becomes an option of the command line.
+  // Each field becomes a command-line flag.
   options: z.object({}),
   offers: ['read', 'write'],
   defaultNodes: ${LEAST_NODES},
@@ -88,7 +88,7 @@ export default defineSystem({
   },
 ${byzantineFields(false)}
   limits: {
-    // The stand-in takes its epochs from the time of day, and is slow.
+    // The example replica derives its epochs from the wall clock, and is slow.
     mayFailUnder: ['clock-jump', 'clock-rate'],
     runDefaults: { timeLimitMs: 15_000, rate: 10, operationTimeoutMs: 3000 },
   },

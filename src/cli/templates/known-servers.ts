@@ -40,7 +40,7 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
     observation: "reportedTerm: 'applied'",
     todos: (settings) =>
       /listen[-_]client[-_]urls[=: ]+['"]?https/i.test(settings)
-        ? ['this client speaks no TLS: let etcd listen on http.']
+        ? ['this client does not support TLS: make etcd listen on http.']
         : [],
   },
   {
@@ -58,7 +58,7 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
       ...(NATS_MONITOR.test(settings) ? [] : ['`status` needs the monitor: start each node with --http_port 8222.']),
       ...(/jetstream|-js\b/i.test(settings) ? [] : ['this client needs JetStream: start each node with --jetstream.']),
       ...(/\b(password|pass|token)\b/i.test(settings)
-        ? ['this client does not log in: let it in without a password (`no_auth_user`).']
+        ? ['this client does not log in: allow access without a password (`no_auth_user`).']
         : []),
     ],
   },
@@ -69,7 +69,7 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
     clientPort: { pattern: /admin[._]server_?port(?:_number)?=(\d+)/i, usual: 8080 },
     ports: { zookeeper: { pattern: /(?:client_?port=|port_number=|;)(\d+)/i, usual: 2181 } },
     peerPorts: [2888, 3888],
-    todos: () => ['`status` needs the AdminServer on `clientPort`, and takes n1 for the server with the id 1.'],
+    todos: () => ['`status` needs the AdminServer on `clientPort`, and assumes that n1 has the server id 1.'],
   },
 ];
 

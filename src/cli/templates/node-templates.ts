@@ -69,7 +69,7 @@ The verdict is _valid_, with exit code 0.
 ${shell(testCommand(bin, 3))}
 
 The verdict is _invalid_, with exit code 1. Each node has its own values, so a client of one node does not see what a client of
-another wrote. The output tells which operations show it, and names a report with a timeline and the nodes' logs.
+another wrote. The output lists the operations that prove this, and names a report with a timeline and the nodes' logs.
 
 ## Next step: one node decides
 

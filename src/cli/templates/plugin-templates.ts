@@ -86,7 +86,7 @@ test('${name} finds stale reads', async () => {
 export function nemesisSource(name: string): string {
   return `import { defineNemesis, z } from 'assay/plugin';
 
-/** The faults of each round: \`npx --no assay run raft --nemesis ${name}:interval=5s,duration=3s\`. */
+/** Which faults to inject each time: \`npx --no assay run raft --nemesis ${name}:interval=5s,duration=3s\`. */
 export default defineNemesis({
   name: '${name}',
   description: 'Pauses the leader and kills another node at the same time.',
@@ -97,14 +97,14 @@ export default defineNemesis({
   // one of these. If it supports none, Assay refuses the run.
   needs: ({ leader }) => (leader === 'pause' ? ['pause', 'kill'] : ['kill']),
   disturbsLeader: true,
-  // The runner injects these faults, verifies them, keeps them for \`duration\`, undoes them and waits for \`interval\`.
+  // Assay injects these faults, confirms them, keeps them for \`duration\`, undoes them and waits for \`interval\`.
   // Every nemesis has these two options.
   next(context) {
     const leader = context.leaderless ? context.available()[0] : context.leader();
     const others = context.available().filter((node) => node !== leader);
     if (leader === undefined || others.length === 0) return undefined;
     const victim = context.random.pick(others);
-    // Both faults together take the majority of a small cluster. Some operations must succeed, or the run is inconclusive.
+    // Both faults together take down the majority of a small cluster. Some operations must succeed, or the run is inconclusive.
     const pauses = context.options.leader === 'pause' && (context.nodes.length >= 5 || context.round % 2 === 0);
     return {
       faults: [
@@ -182,7 +182,7 @@ createServer(async (request, response) => {
 export default defineSystem({
   name: '${name}',
   description: 'Registers in a file of n1.',
-  // Each field becomes an option of the command line.
+  // Each field becomes a command-line flag.
   options: z.object({}),
   offers: ['read', 'write', 'cas'],
   node: {
@@ -199,7 +199,7 @@ export default defineSystem({
     httpClient(context, {
       request: (operation) => ({ path: '/', body: operation }),
       outcome(status, body, { f }) {
-        // Only for errors after which the operation surely did not happen: the next node is then asked.
+        // Only for errors after which the operation definitely did not happen. The client then tries the next node.
         if (status === 503) return 'elsewhere';
         if (status === 409) return outcomes.casMismatch();
         if (status !== 200) return outcomes.unknown(\`status \${status}\`);

@@ -166,7 +166,7 @@ class Node implements Protocol<Message> {
 export default defineSystem({
   name: '${name}',
   description: 'Registers that a majority of the nodes stores.',
-  // Each field becomes an option of the command line. Nodes find them in \`context.options\`.
+  // Each field becomes a command-line flag. Nodes find them in \`context.options\`.
   options: z.object({}),
   offers: ['read', 'write'],
   node: { kind: 'hosted', create: (context) => new Node(context) },

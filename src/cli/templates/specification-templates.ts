@@ -30,7 +30,7 @@ export default defineProtocol({
     const all = [...Array(nodes).keys()];
     return defineSpecification<Node, Message>({
       initial: { nodes: all.map(() => ({ term: 0, votedFor: null, voters: [], leads: false })) },
-      // Their values are nodes, so a trace gives them by name.
+      // These fields contain nodes. A trace refers to nodes by name, such as n1.
       nodeFields: ['votedFor', 'voters'],
       // What a node can do by itself.
       actions: [
@@ -81,7 +81,7 @@ export default defineProtocol({
           statement: 'A candidate counts a vote of its term.',
           on: ['Vote'],
           guards: [
-            { name: 'IsCurrent', statement: 'The vote is of its term.', holds: (node, { term }: Message) => term === node.term },
+            { name: 'IsCurrent', statement: 'The vote is for the current term.', holds: (node, { term }: Message) => term === node.term },
           ],
           effect(node, { from }: Message) {
             // Values are immutable: assign a new list instead of pushing to the old one.
@@ -105,7 +105,7 @@ export default defineProtocol({
       ],
     });
   },
-  // Events that are named as an action, and Send and Receive, need no mapping. Others say here which steps they are.
+  // Map trace events to steps here. Send, Receive and events with the name of an action need no mapping.
   mapping: {
     events: {
       Elected(node, event: { readonly term: number }) {

@@ -91,10 +91,10 @@ describe('a campaign says how long it will take', () => {
   });
 
   it.each([
-    [2000, 'This search will use the budget of 1 min. That suffices for a verdict.'],
+    [2000, 'This search will use the budget of 1 min. That is enough for a verdict.'],
     [
       12_000,
-      /^This search needs roughly \d+ min for a verdict, so the budget of 1 min does not suffice. Give --budget \dm/,
+      /^This search needs roughly \d+ min for a verdict, so the budget of 1 min is not enough. Pass --budget \dm/,
     ],
   ])('a hunt with episodes of %d ms says whether its budget suffices for a verdict', (ms, sentence) => {
     const [first] = estimatesOf({ episodesMs: each(16, ms), kind: 'hunt', budgetMs: MINUTE });
@@ -104,15 +104,15 @@ describe('a campaign says how long it will take', () => {
 
 it.each([
   [Number.POSITIVE_INFINITY, ''],
-  [20 * MINUTE, ' So the budget of 20 min suffices.'],
-  [7 * MINUTE, ' So the budget of 7 min should just suffice.'],
-  [5 * MINUTE, ' So the budget of 5 min does not suffice. Give --budget 9m, or continue later with --resume.'],
+  [20 * MINUTE, ' So the budget of 20 min is enough.'],
+  [7 * MINUTE, ' So the budget of 7 min should be just enough.'],
+  [5 * MINUTE, ' So the budget of 5 min is not enough. Pass --budget 9m, or continue later with --resume.'],
 ])('an estimate is compared with a budget of %d ms', (budgetMs, sentence) => {
   const estimate = { neededMs: 6 * MINUTE, isRough: false, isEndless: false, budgetMs };
-  expect(describeEstimate(estimate)).toBe(`This campaign needs about 6 min in all.${sentence}`);
+  expect(describeEstimate(estimate)).toBe(`This campaign needs about 6 min in total.${sentence}`);
 });
 
 it('a short estimate has half minutes', () => {
   const estimate = { neededMs: 145_000, isRough: true, isEndless: false, budgetMs: Number.POSITIVE_INFINITY };
-  expect(describeEstimate(estimate)).toBe('This campaign needs roughly 2 min 30 s in all.');
+  expect(describeEstimate(estimate)).toBe('This campaign needs roughly 2 min 30 s in total.');
 });

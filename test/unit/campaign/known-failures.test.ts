@@ -66,7 +66,7 @@ describe('known failures', () => {
     const { record, folder } = campaign;
     expect([record.verdict, record.failures, exitCodeOfCampaign(record)]).toEqual(['invalid', undefined, 0]);
     expect(printed(campaign)).toMatch(
-      /valid but for known failures.*no new violation in 20 runs.*known: .* runs: no time yet/s,
+      /valid except for known failures.*no new violation in 20 runs.*known: .* runs: no time yet/s,
     );
     expect(record.command).toMatch(/ --known known.json$/);
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).not.toContain('<failure');

@@ -1,5 +1,5 @@
 // Stands in for your replica: registers over Streamlet (Chan and Shi, "Streamlet: Textbook Streamlined Blockchains").
-// It signs nothing, so it withstands only traitors that forge nothing, as Assay's do.
+// It signs nothing, so it tolerates only traitors that do not forge messages. Assay's traitors never do.
 import { createHash } from 'node:crypto';
 import { appendFileSync, fsyncSync, openSync, readFileSync, renameSync } from 'node:fs';
 import http from 'node:http';
@@ -15,13 +15,13 @@ const FOLDER = '/assay/data';
 
 /** Every proposal and vote that this node knows, as a line of JSON, with its epoch. It passes all of them on. */
 const messages = new Map();
-/** Those that it has neither saved nor passed on. */
+/** The messages that this node has not yet saved or forwarded. */
 const news = [];
 const subscribers = new Set();
 const proposals = new Map();
 const voters = new Map();
 const GENESIS = { name: '', epoch: 0, height: 0 };
-/** The blocks that have a quorum of votes, as all before them have. */
+/** The blocks that have a quorum of votes, and whose ancestors all have one too. */
 const notarized = new Map([[GENESIS.name, GENESIS]]);
 let longest = GENESIS;
 let executed = GENESIS;
@@ -82,11 +82,11 @@ function vote() {
   const fits = (block) => block.epoch === epoch && notarized.get(block.parent)?.height === longest.height;
   const block = [...proposals.values()].find(fits);
   if (block) learn([JSON.stringify({ epoch, block: block.name, by: id })]);
-  // What it has learned waits for the next vote, unless a whole epoch has had none.
+  // New messages are saved with the next vote, or after a whole epoch without a vote.
   if (block || epoch > votedEpoch + 1) passOn();
 }
 
-/** No vote leaves this node before it is on the disk, with all that has led to it. */
+/** No vote leaves this node before the vote and all earlier messages are on disk. */
 function passOn() {
   if (news.length === 0) return;
   const text = textOf(news.splice(0));
@@ -126,7 +126,7 @@ function isWhole(line) {
   }
 }
 
-// The last process may have died within a line, or before its sync. So the file is written anew.
+// The last process may have died in the middle of a line, or before its sync, so rewrite the file.
 learn(readFileSync(`${FOLDER}/messages`, { encoding: 'utf8', flag: 'a+' }).split('\n').filter(isWhole));
 const file = openSync(`${FOLDER}/new`, 'w');
 passOn();

@@ -47,13 +47,13 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
 
   it('in the list of `check` and `spec trace`', () => {
     expect(printed((session) => printChecks(CHECKS, session))).toBe(
-      '  valid held: It held.\n  not judged idle: Nothing to see.\n  warning wary: Two masters.',
+      '  valid held: It held.\n  not checked idle: Nothing to see.\n  warning wary: Two masters.',
     );
   });
 
   it('on the terminal of a campaign', () => {
     expect(printed((session) => printCampaign({ record: campaign, folder: root }, session))).toContain(
-      'warning: wary in 1 of 1 run. The first: Two masters.\nnot judged: idle in 1 of 1 run',
+      'warning: wary in 1 of 1 run. The first: Two masters.\nnot checked: idle in 1 of 1 run',
     );
   });
 

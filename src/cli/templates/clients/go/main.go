@@ -36,7 +36,7 @@ type Answer struct {
 // Client performs one operation at a time. TODO: keep your library's connection here, and call it.
 type Client struct{ http http.Client }
 
-// Perform returns "fail" only if the operation surely had no effect.
+// Perform returns "fail" only if the operation definitely had no effect.
 func (c *Client) Perform(ctx context.Context, r Request) Answer {
 	operation, _ := json.Marshal(map[string]any{"f": r.F, "key": r.Key, "value": r.Value})
 	answer := Answer{Type: "fail", Error: "no node was reached"}
@@ -77,7 +77,7 @@ func (c *Client) post(ctx context.Context, node string, body []byte) (int, []byt
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 func main() {
-	// A logger keeps the lines of goroutines apart.
+	// A logger prevents the output of goroutines from interleaving.
 	stdout, stdin := log.New(os.Stdout, "", 0), json.NewDecoder(os.Stdin)
 	clients := map[string]*Client{}
 	stdout.Print(`{"type":"ready"}`)

@@ -47,7 +47,7 @@ final class Main {
     } catch (Exception error) {
       return unknown(error.toString());
     } catch (Error error) {
-      // For example a missing class. A future would hide it.
+      // Report errors such as a missing class, which the future would otherwise hide.
       error.printStackTrace();
       Runtime.getRuntime().halt(1);
       throw error;

@@ -18,7 +18,7 @@ class Client:
     """One client, with one operation at a time. TODO: open your library's connection here, and call it."""
 
     def perform(self, request: Json) -> Json:
-        """Returns "fail" only if the operation surely had no effect. An exception means "unknown"."""
+        """Returns "fail" only if the operation definitely had no effect. An exception means "unknown"."""
         deadline = time.monotonic() + request["timeoutMs"] / 1000
         operation = json.dumps({name: request.get(name) for name in ("f", "key", "value")}).encode()
         answer = {"type": "fail", "error": "no node was reached"}
@@ -47,7 +47,7 @@ class Client:
 
 
 def say(message: Json) -> None:
-    # A single write keeps the lines of threads apart.
+    # A single write prevents the output of threads from interleaving.
     sys.stdout.buffer.write(json.dumps(message).encode() + b"\n")
     sys.stdout.buffer.flush()
 

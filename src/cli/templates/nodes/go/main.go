@@ -62,7 +62,7 @@ func (n *Node) send(dest string, body Body) {
 
 func (n *Node) receive(src string, body Received) {
 	if body.InReplyTo != nil {
-		return // An answer gets no answer.
+		return // Do not reply to a reply.
 	}
 	var answer Body
 	if body.Type == "init" {

@@ -30,7 +30,7 @@ class Node {
 
   /** @type {(src: string, body: Body) => void} */
   receive(src, body) {
-    if ('in_reply_to' in body) return; // An answer gets no answer.
+    if ('in_reply_to' in body) return; // Do not reply to a reply.
     const answer = body.type === 'init' ? this.initialize(body) : this.apply(body);
     this.send(src, { ...answer, in_reply_to: body.msg_id });
   }

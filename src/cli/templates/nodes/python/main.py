@@ -36,7 +36,7 @@ class Node:
 
     def receive(self, src: str, body: Body) -> None:
         if "in_reply_to" in body:
-            return  # An answer gets no answer.
+            return  # Do not reply to a reply.
         answer = self.initialize(body) if body["type"] == "init" else self.apply(body)
         self.send(src, {**answer, "in_reply_to": body["msg_id"]})
 
