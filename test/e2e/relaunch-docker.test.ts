@@ -83,7 +83,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     });
     const args = 'run mine --backend sim --nodes 1 --nemesis none --time-limit 1s --rate 20'.split(' ');
     const { exitCode, all } = await assayWithoutNamespaces(folder, args);
-    expect(all).toMatch(/Starting again in a container.*unpacking the image.*^VALID/ms);
+    expect(all).toMatch(/Starting again in a container.*Unpacking the image.*^VALID/ms);
     expect(exitCode).toBe(0);
   });
 
