@@ -114,3 +114,19 @@ it('a hunt of a server says what it needs, and leaves no folder', async () => {
   expect((await quickAssay(folder, ['hunt', 'etcd', '--seed', '624347280'])).stderr).toMatch(/no Docker engine/i);
   expect(readdirSync(folder)).toEqual([]);
 });
+
+it('a hunt names a build once, also if other threads perform it', async () => {
+  const folder = temporaryFolder();
+  mkdirSync(join(folder, 'workloads'));
+  const builder = `const channel = new BroadcastChannel('assay-builds');
+for (const isOver of [false, false, true, true]) channel.postMessage({ doing: 'building a test', isOver });
+channel.close();`;
+  const atImport = `import { Worker } from 'node:worker_threads';
+await new Promise((resolve) => new Worker(${JSON.stringify(builder)}, { eval: true, execArgv: [] }).on('exit', resolve));`;
+  writeFileSync(join(folder, 'workloads/thin.mjs'), atImport + THIN_WORKLOAD);
+  const { stderr } = await quickAssay(
+    folder,
+    'hunt raft --runs 1 --seed 1 --nodes 1 --nemesis none --jobs 1'.split(' '),
+  );
+  expect(stderr.match(/^Building a test\. /gm)).toHaveLength(1);
+});

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
@@ -89,6 +90,14 @@ describe('a failure that a campaign found', () => {
       signal: new AbortController().signal,
     });
     expect(replayed.story?.join('\n')).toMatch(STORY);
+  });
+
+  it('does not say that it gave up if the time has sufficed for a smaller run', async () => {
+    const { found, store, shrink } = await foundOn(simBackend);
+    const isStored = (id: string) => id !== found.id && existsSync(join(store.path, id, 'report.html'));
+    const { smallest, story, gaveUp } = await shrink({ leftMs: () => (store.names().some(isStored) ? 0 : Infinity) });
+    expect(smallest?.runId).not.toBe(found.id);
+    expect([story?.runId, gaveUp]).toEqual([smallest?.runId, undefined]);
   });
 
   it('keeps the trigger that it needs', async () => {
