@@ -53,10 +53,10 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
   report: { common: ['around', 'junit'], examples: ['report latest --around 12.5s'] },
   serve: { common: ['port', 'results'], examples: ['serve --port 8000'] },
   check: { common: ['model', 'format', 'timeout'], examples: ['check history.edn', 'check latest --timeout 5m'] },
-  spec: { examples: ['spec check raft --terms 1', 'spec trace latest'] },
+  spec: { examples: ['spec check raft --terms 2', 'spec trace latest'] },
   'spec check': {
     common: ['nodes', 'bound', 'timeout', 'workers', 'symmetry'],
-    examples: ['spec check raft --terms 1', 'spec check specs/paxos.ts --bound ballots=2'],
+    examples: ['spec check raft --terms 2', 'spec check specs/paxos.ts --bound ballots=2'],
   },
   'spec simulate': {
     common: ['nodes', 'bound', 'walks', 'steps', 'seed'],
