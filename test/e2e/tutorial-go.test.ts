@@ -13,13 +13,18 @@ const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/01-guide.md'), 'utf8');
 /** The tutorial's fourth step, without the doctor. */
 const BUILD = '```sh\ngo build ./cmd/server\n```\n';
 
+/** Steps 1 to 6. Only later steps need the folder of bugs, which costs further runs. */
+const TO_THE_LINE = PAGE.replace(/^## 4\. .*(?=^## 5\. )/ms, BUILD)
+  .replace(/^## 7\. .*/ms, '')
+  .replaceAll(' --bugs bugs', '');
+
 const lacksDebugger = (await lacksSupervisor()) || lacksTool('gdb');
 
 describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
   inTurn(it)(
     'builds a server from the installed package, whose run another process replays',
     async () => {
-      const withoutHunts = PAGE.replace(/^## 4\. .*(?=^## A library)/ms, '');
+      const withoutHunts = PAGE.replace(/^## 4\. .*(?=^## Without Linux)/ms, '');
       const { folder, verdicts } = await followTutorial(withoutHunts);
       expect(verdicts).toEqual(['valid']);
       const run = 'npx --no assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
@@ -36,9 +41,7 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
   inTurn(it.skipIf(lacksDebugger))(
     'leads from a story to the faulty line',
     async () => {
-      const { folder, verdicts } = await followTutorial(
-        PAGE.replace(/^## 4\. .*(?=^## 5\. )/ms, BUILD).split('## 7. ')[0] ?? '',
-      );
+      const { folder, verdicts } = await followTutorial(TO_THE_LINE);
       expect(verdicts).toEqual(['invalid']);
       const [, debug = '', session = ''] = /^ {4}\$ (.*) --gdb n\d\n((?: {4}.*\n)+)/m.exec(PAGE) ?? [];
       // Another processor or release of Go may take another course.
@@ -52,9 +55,13 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
   );
 
   nightly(it)(
-    'leads to a failure, and to a hunt that finds nothing after the fix',
+    'leads to a failure, a proof of its fix, a verified certificate and a nightly workflow',
     async () => {
-      expect((await followTutorial(PAGE)).verdicts).toEqual(['invalid', 'valid', 'valid']);
+      const { folder, verdicts } = await followTutorial(PAGE);
+      expect(verdicts).toEqual(['invalid', 'valid', 'valid', 'valid', 'valid', 'valid', 'valid']);
+      const workflow = readFileSync(join(folder, '.github/workflows/assay.yml'), 'utf8');
+      expect(workflow).toContain('assay hunt quorum-store');
+      expect(workflow).not.toMatch(/run: .*\b(NAME|BUILD)\b/);
     },
     1_200_000,
   );
