@@ -11,9 +11,10 @@ import { missingTraceSection } from './page/missing-trace-section.js';
 import { phasesSection } from './page/phases-section.js';
 import { reachSection } from './page/reach-section.js';
 import { runFactsSection } from './page/run-facts-section.js';
+import { RUN_STYLE } from './page/run-style.js';
 import { renderPage } from './page/shell.js';
 import { storySection } from './page/story-section.js';
-import { timelineSection } from './page/timeline-section.js';
+import { latencySection, timelineNotesSection, timelineSection } from './page/timeline-section.js';
 import { traitorsSection } from './page/traitors-section.js';
 import { unusualSection } from './page/unusual-section.js';
 import { VERDICT_WORDS } from './page/verdict-badge.js';
@@ -30,16 +31,18 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   unusualSection,
   anomalySection,
   (view) => (isAboutAnswer(view) ? crashSection(view) : undefined),
-  markedSection,
   timelineSection,
+  checksSection,
+  markedSection,
+  faultsSection,
   traitorsSection,
   missingTraceSection,
   groupsSection,
   phasesSection,
   viewsSection,
-  checksSection,
+  latencySection,
   reachSection,
-  faultsSection,
+  timelineNotesSection,
   runFactsSection,
 ];
 
@@ -63,10 +66,11 @@ export async function renderView(view: RunView): Promise<string> {
     title: `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,
     body: html`<a class="skip" href="#timeline">Skip to the timeline</a>
 ${verdictBanner(view)}
-<main class="column">
+<main>
 ${SECTIONS.map((section) => section(view))}
 </main>
 <footer class="column">Written by Assay. This file loads nothing from the network and sends nothing.</footer>`,
+    style: RUN_STYLE,
     data: storedView(view),
     script: await appScript('report'),
   });

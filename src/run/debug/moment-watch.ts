@@ -12,9 +12,10 @@ import { describeEntry } from '../../core/ports/functions.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
 import { type NativeProcess, signalName } from '../../guests/linux/process.js';
 import type { Report } from '../../guests/linux/wire/messages.js';
+import { ROUNDING_US } from '../../results/story/step-time.js';
 import { named } from '../faults/aim.js';
 import { linuxProcessOf, type Stop } from './look.js';
-import { type Moment, ROUNDING_US } from './moment.js';
+import type { Moment } from './moment.js';
 
 const MOST_LINE_BYTES = 2 ** 25;
 

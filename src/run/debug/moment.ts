@@ -6,6 +6,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, parseDurationMs, showTime } from '../../core/kernel/units.js';
 import { isTwin } from '../../core/ports/traitors.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { parseStep, ROUNDING_US } from '../../results/story/step-time.js';
 import { failureIn, mainFindingOf, nameOf, sameName } from '../../results/verdict/failure.js';
 import { type Finding, findingsOf, provenAtUs } from '../../results/verdict/findings.js';
 import { printedStory, type ToldStory } from './printed-story.js';
@@ -38,9 +39,6 @@ export interface Outcome {
   readonly crashes: readonly CrashEvent[];
   readonly stories?: readonly ToldStory[];
 }
-
-/** Reports round times to milliseconds. Everything that they show at a time has happened this much after it. */
-export const ROUNDING_US = 499;
 
 const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME, log:TEXT or violation:NAME.';
 
@@ -153,20 +151,6 @@ function stepOf(outcome: Outcome, step: number, wanted: Finding | undefined): Mo
   const crash = outcome.crashes.find((each) => showTime(each.timeUs) === showTime(timeUs) && each.node === nodes[0]);
   if (crash) return atCrash(crash, outcome.crashes, `at step ${step}: ${text}`);
   return { kind: 'time', timeUs: timeUs + ROUNDING_US, why: `after step ${step}: ${text}`, nodes };
-}
-
-/**
- * When a step has happened: at the time or the end of the period with which it begins, or else at the latest time that
- * it names before the violation. A step without such a time explains the violation.
- */
-function parseStep(sentence: string, provenUs: Micros): { timeUs: Micros | undefined; text: string } {
-  const [line = ''] = sentence.split('\n', 1);
-  const [, period, text = line] = /^(\d+\.\d{3} s[^:]{0,30}): (.*)/.exec(line) ?? [];
-  const named = [...(period ?? line).matchAll(/\b(\d+\.\d{3}) s\b/g)].map(([, seconds]) =>
-    Math.round(Number(seconds) * 1e6),
-  );
-  const times = period ? named : named.filter((timeUs) => timeUs + ROUNDING_US < provenUs);
-  return { timeUs: times.length > 0 ? Math.max(...times) : undefined, text };
 }
 
 /** The flag that stops a replay after all that a report shows at this time: `--at 1.250s`. */

@@ -7,9 +7,9 @@ export class AxisTrack implements Track {
   readonly title = '';
   readonly height = 44;
 
-  draw({ context, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
     const { viewport, view } = scene;
-    const marks = ticks(viewport.fromUs, viewport.toUs, Math.max(2, Math.floor((right - left) / 110)));
+    const marks = ticks(viewport.fromUs, viewport.toUs, Math.max(2, Math.floor((right - left) / 80)));
     const step = (marks[1] ?? viewport.toUs) - (marks[0] ?? viewport.fromUs);
     context.font = FONT;
     context.textAlign = 'center';
@@ -17,7 +17,7 @@ export class AxisTrack implements Track {
     for (const mark of marks) {
       const label = formatTime(mark, step);
       const half = context.measureText(label).width / 2;
-      context.fillText(label, Math.min(right - half, Math.max(left + half, x(mark))), 16);
+      labels.write(label, Math.min(right - half, Math.max(left + half, x(mark))), 16);
     }
     context.textAlign = 'left';
     context.font = SMALL_FONT;
@@ -28,7 +28,7 @@ export class AxisTrack implements Track {
       context.fillStyle = palette.color('faint');
       context.fillRect(from, 24, Math.max(1, to - from - 1), 16);
       context.fillStyle = palette.color('muted');
-      context.fillText(fitText(context, phase, to - from - 10), from + 6, 36);
+      labels.write(fitText(context, phase, to - from - 10), from + 6, 36);
     }
   }
 

@@ -16,7 +16,7 @@ export class CommitTrack implements Track {
     this.title = view.words.progress;
   }
 
-  draw({ context, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
     const { fromUs, toUs } = scene.viewport;
     const [low, high] = this.range(fromUs, toUs);
     const y = (index: number) => TOP + (1 - (index - low) / Math.max(1, high - low)) * (this.height - TOP - BOTTOM);
@@ -26,8 +26,7 @@ export class CommitTrack implements Track {
       context.fillStyle = palette.color('line');
       context.fillRect(left, Math.round(y(mark)), right - left, 1);
       context.fillStyle = palette.color('muted');
-      // Skip labels near the top, where the track's title is.
-      if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
+      labels.write(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
     // A one-pixel line is several times faster to draw, which matters when it has many corners.
     context.lineWidth = high - low > 50 ? 1 : 1.5;

@@ -20,15 +20,15 @@ export function button(text: string, label: string, onClick: () => void): HTMLBu
 
 /** Makes every `[data-copy]` button copy that text, and confirm it. */
 export function wireCopyButtons(): void {
-  for (const each of document.querySelectorAll<HTMLButtonElement>('button[data-copy]')) {
-    each.addEventListener('click', async () => {
-      const before = each.textContent;
-      each.textContent = (await copy(each.dataset.copy ?? '')) ? 'Copied' : 'Copy failed';
-      setTimeout(() => {
-        each.textContent = before;
-      }, 1600);
-    });
-  }
+  document.addEventListener('click', async ({ target }) => {
+    if (!(target instanceof HTMLElement) || target.dataset.copy === undefined) return;
+    target.dataset.text ??= target.textContent ?? '';
+    target.textContent = (await copy(target.dataset.copy)) ? 'Copied' : 'Copy failed';
+    target.focus();
+    setTimeout(() => {
+      target.textContent = target.dataset.text ?? '';
+    }, 1600);
+  });
 }
 
 async function copy(text: string): Promise<boolean> {
@@ -45,4 +45,26 @@ async function copy(text: string): Promise<boolean> {
     area.remove();
     return copied;
   }
+}
+
+/** A command with a button that copies it. */
+export function commandBox(command: string, label: string): HTMLElement {
+  return element(
+    'div',
+    { class: 'replay' },
+    element(
+      'code',
+      { tabindex: '0', role: 'group', 'aria-label': label },
+      // Keep a flag and its value on one line.
+      ...command
+        .split(/(--\w+ \S+$)/)
+        .map((part, at) => (at === 1 ? element('span', { class: 'nowrap' }, part) : part)),
+    ),
+    element('button', { type: 'button', 'data-copy': command, 'aria-live': 'polite' }, 'Copy'),
+  );
+}
+
+/** Scrolls a pane just enough to show a part of its content. Unlike `scrollIntoView`, it never scrolls the page. */
+export function reveal(pane: HTMLElement, top: number, height: number): void {
+  pane.scrollTop = Math.min(top, Math.max(pane.scrollTop, top + height - pane.clientHeight));
 }

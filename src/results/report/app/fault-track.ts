@@ -2,6 +2,7 @@ import { count } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
+import { faultKey } from '../run-view/item-keys.js';
 import type { FaultWindow, RunView } from '../run-view/run-view.js';
 import { type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
@@ -19,12 +20,12 @@ export class FaultTrack implements Track {
     this.height = Math.max(1, this.rows.length) * ROW + 8;
   }
 
-  draw({ context, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
     context.font = SMALL_FONT;
     context.textAlign = 'left';
     if (this.rows.length === 0) {
       context.fillStyle = palette.color('muted');
-      context.fillText('none', left + 6, 15);
+      labels.write('none', left + 6, 15);
     }
     for (const [row, windows] of this.rows.entries()) {
       const top = row * ROW + 3;
@@ -47,9 +48,9 @@ export class FaultTrack implements Track {
           context.setLineDash([]);
         }
         context.fillStyle = palette.color('ink');
-        const labels = [`${fault.kind} ${fault.description}`, fault.description, fault.kind];
-        const label = labels.find((each) => context.measureText(each).width < width - 9);
-        context.fillText(label ?? fitText(context, fault.kind, width - 9), from + 6, top + 12);
+        const texts = [`${fault.kind} ${fault.description}`, fault.description, fault.kind];
+        const label = texts.find((each) => context.measureText(each).width < width - 9);
+        labels.write(label ?? fitText(context, fault.kind, width - 9), from + 6, top + 12);
       }
     }
   }
@@ -57,17 +58,17 @@ export class FaultTrack implements Track {
   hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>): Hit | undefined {
     const windows = this.rows[Math.floor((y - 3) / ROW)] ?? [];
     const fault = windows.find(({ fromUs, toUs }) => frame.x(fromUs) - 2 <= x && x <= frame.x(toUs) + 2);
-    return fault && hitOf(fault);
+    return fault && faultHit(fault);
   }
 }
 
-function hitOf(fault: FaultWindow): Hit {
+export function faultHit(fault: FaultWindow): Hit {
   return {
-    key: `fault ${fault.id}`,
-    title: `${fault.nemesis}: ${fault.kind} ${fault.description}`,
+    key: faultKey(fault),
+    title: `${fault.nemesis === fault.kind ? '' : `${fault.nemesis}: `}${fault.kind} ${fault.description}`,
     rows: [
       [
-        'in force',
+        'active',
         `${formatTime(fault.fromUs, 1000)} to ${formatTime(fault.toUs, 1000)} (${formatDuration(fault.toUs - fault.fromUs)})`,
       ],
       ['injected', fault.idle ? `no effect: ${fault.inject.detail}, but ${fault.idle}` : probe(fault.inject)],
@@ -76,6 +77,7 @@ function hitOf(fault: FaultWindow): Hit {
     ],
     fromUs: fault.fromUs,
     toUs: fault.toUs,
+    momentUs: fault.fromUs,
   };
 }
 

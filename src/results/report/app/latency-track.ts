@@ -10,7 +10,7 @@ const BOTTOM = 10;
 /** Each operation's latency, measured from the time at which it was due, on a logarithmic scale. */
 export class LatencyTrack implements Track {
   readonly title = 'latency';
-  readonly height = 150;
+  readonly height = 130;
   private readonly operations: OperationColumns;
   private readonly marks = new OutcomeMarks();
   /** Each operation's y coordinate. */
@@ -33,7 +33,7 @@ export class LatencyTrack implements Track {
   }
 
   draw(frame: Frame): void {
-    const { context, palette, scene, left, right, x } = frame;
+    const { context, labels, palette, scene, left, right, x } = frame;
     const { operations } = this;
     context.font = SMALL_FONT;
     context.textAlign = 'right';
@@ -42,7 +42,7 @@ export class LatencyTrack implements Track {
       context.fillStyle = palette.color('line');
       context.fillRect(left, Math.round(y), right - left, 1);
       context.fillStyle = palette.color('muted');
-      context.fillText(roundDuration(10 ** power), left - 8, y + 4);
+      labels.write(roundDuration(10 ** power), left - 8, y + 4);
     }
     const { fromUs, toUs } = scene.viewport;
     this.drawMarks(frame);

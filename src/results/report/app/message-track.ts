@@ -26,18 +26,18 @@ export class MessageTrack implements Track {
   private readonly colours: ReadonlyMap<string, ColourName>;
 
   constructor(private readonly view: RunView) {
-    const row = Math.max(14, Math.min(48, 200 / view.nodes.length));
+    const row = Math.max(14, Math.min(44, 132 / view.nodes.length));
     this.rows = new Map(view.nodes.map(({ id }, index) => [id, TOP + Math.round(index * row)]));
     this.height = TOP + Math.round((view.nodes.length - 1) * row) + 12;
     this.colours = messageColours(view.traffic.messages);
   }
 
   draw(frame: Frame): void {
-    const { context, palette, scene, left, right, x } = frame;
+    const { context, labels, palette, scene, left, right, x } = frame;
     const { fromUs, toUs } = scene.viewport;
     context.font = SMALL_FONT;
     context.textAlign = 'right';
-    for (const [node, y] of this.rows) context.fillText(node, left - 8, y + 4);
+    for (const [node, y] of this.rows) labels.write(node, left - 8, y + 4);
     context.beginPath();
     context.rect(left, 0, right - left, this.height);
     context.clip();
@@ -55,7 +55,11 @@ export class MessageTrack implements Track {
       context.strokeStyle = palette.color(this.colours.get(message.type) ?? 'ink');
       drawArrow(context, arrow, message.receivedUs === undefined ? 'cross' : isDetailed ? 'head' : 'none');
     }
-    context.fillStyle = palette.color('ink');
+    const pinned =
+      scene.pinned?.key.startsWith('message ') && inSight.find((each) => keyOf(each) === scene.pinned?.key);
+    context.fillStyle = context.strokeStyle = palette.color('ink');
+    context.lineWidth = 3;
+    if (pinned) drawArrow(context, this.arrowOf(pinned, x), pinned.receivedUs === undefined ? 'cross' : 'head');
     for (const { node, timeUs } of isDetailed ? this.view.traffic.steps : []) {
       if (timeUs >= fromUs && timeUs <= toUs) context.fillRect(x(timeUs) - 2, this.y(node) - 2, 5, 5);
     }
@@ -80,7 +84,7 @@ export class MessageTrack implements Track {
    * Draws each node's line. It is bold where the page includes the messages, and shaded while the node is killed or
    * paused.
    */
-  private drawNodes({ context, palette, scene, left, right, x }: Frame): void {
+  private drawNodes({ context, labels, palette, scene, left, right, x }: Frame): void {
     const { traffic, faults } = this.view;
     const band = ({ fromUs, toUs }: { fromUs: number; toUs: number }, y: number, height: number) => {
       const [from, to] = [Math.max(left, x(fromUs)), Math.min(right, x(toUs))];
@@ -102,7 +106,7 @@ export class MessageTrack implements Track {
       return;
     context.fillStyle = palette.color('muted');
     context.textAlign = 'left';
-    context.fillText('Shown only where the lines are highlighted.', left, 16);
+    labels.write('Included only where the lines are bold.', left + 16, 16);
   }
 
   /**
@@ -155,9 +159,13 @@ function distanceTo([fromX, fromY, toX, toY]: Arrow, x: number, y: number): numb
   return Math.hypot(fromX + share * wide - x, fromY + share * tall - y);
 }
 
-function messageHit({ from, to, type, content, sentUs, receivedUs }: Message): Hit {
+function keyOf({ from, to, sentUs }: Pick<Message, 'from' | 'to' | 'sentUs'>): string {
+  return `message ${from} ${to} ${sentUs}`;
+}
+
+export function messageHit({ from, to, type, content, sentUs, receivedUs }: Message): Hit {
   return {
-    key: `message ${from} ${to} ${sentUs}`,
+    key: keyOf({ from, to, sentUs }),
     title: `${type} from ${from} to ${to}`,
     rows: [
       ['sent', formatTime(sentUs, 1)],
@@ -166,16 +174,18 @@ function messageHit({ from, to, type, content, sentUs, receivedUs }: Message): H
     ],
     fromUs: sentUs,
     toUs: receivedUs ?? sentUs,
+    momentUs: sentUs,
   };
 }
 
 /** The tooltip of a dot. It lists several steps, because a node often takes several at the same instant. */
-function stepsHit({ node, timeUs }: LocalStep, steps: readonly LocalStep[]): Hit {
+export function stepsHit({ node, timeUs }: LocalStep, steps: readonly LocalStep[]): Hit {
   return {
     key: `steps ${node} ${timeUs}`,
     title: `${node} at ${formatTime(timeUs, 1)}: ${count(steps.length, 'step')}`,
     rows: steps.slice(0, 8).map(({ name, content }) => [name, content]),
     fromUs: timeUs,
     toUs: timeUs,
+    momentUs: timeUs,
   };
 }

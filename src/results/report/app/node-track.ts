@@ -37,7 +37,7 @@ export class NodeTrack implements Track {
     for (const [place, row] of this.rows.entries()) this.drawStrips(frame, row, STRIPS_TOP + place * STRIP_ROW);
   }
 
-  private drawStates({ context, palette, left, right, x }: Frame): void {
+  private drawStates({ context, labels, palette, left, right, x }: Frame): void {
     context.font = SMALL_FONT;
     context.textAlign = 'left';
     for (const { state, term, fromUs, toUs } of this.node.spans) {
@@ -50,18 +50,22 @@ export class NodeTrack implements Track {
       if (width < 26) continue;
       context.fillStyle = palette.color(labelColour(state));
       const words = stateLabels(this.words, state, term).find((each) => context.measureText(each).width < width - 9);
-      if (words !== undefined) context.fillText(words, from + 5, 14);
+      if (words !== undefined) labels.write(words, from + 5, 14);
     }
     context.fillStyle = palette.color(nodeColour(this.index));
     context.fillRect(left - 5, 4, 3, this.height - 8);
   }
 
-  private drawStrips({ context, palette, left, right, x }: Frame, { name, strips }: StripRow, top: number): void {
+  private drawStrips(
+    { context, labels, palette, left, right, x }: Frame,
+    { name, strips }: StripRow,
+    top: number,
+  ): void {
     context.font = FONT;
     context.fillStyle = palette.color('muted');
-    if (name !== undefined) context.fillText(name, 10, top + 11);
+    if (name !== undefined) labels.write(name, 10, top + 11);
     context.font = SMALL_FONT;
-    for (const { fromUs, toUs, labels, colour, isFaint } of strips) {
+    for (const { fromUs, toUs, labels: texts, colour, isFaint } of strips) {
       const from = Math.max(left, x(fromUs));
       const to = Math.min(right, x(toUs ?? this.view.endUs));
       if (to < left || from > right) continue;
@@ -72,8 +76,8 @@ export class NodeTrack implements Track {
       context.fillRect(from, top, width, STRIP_HEIGHT);
       context.globalAlpha = 1;
       context.fillStyle = palette.color(isFaint ? 'ink' : 'on-traitor');
-      const label = labels.find((each) => context.measureText(each).width < width - 9);
-      context.fillText(label ?? fitText(context, labels.at(-1) ?? '', width - 9), from + 5, top + 10.5);
+      const label = texts.find((each) => context.measureText(each).width < width - 9);
+      labels.write(label ?? fitText(context, texts.at(-1) ?? '', width - 9), from + 5, top + 10.5);
     }
   }
 

@@ -4,12 +4,7 @@ import { OUTCOME_MEANINGS } from '../../words/describe-operation.js';
 import { formatTime } from '../axis.js';
 import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
-import type { Hit, Scene } from './track.js';
-
-/** The row of the operation whose details are pinned. */
-export function pinnedOperation({ pinned }: Pick<Scene, 'pinned'>): number | undefined {
-  return pinned?.key.startsWith('operation ') ? Number(pinned.key.slice(10)) : undefined;
-}
+import type { Hit } from './track.js';
 
 /** The first operation that was invoked at this time or later. Operations are in the order of their invocations. */
 export function firstFrom({ invokeUs }: OperationColumns, timeUs: number): number {
@@ -42,5 +37,8 @@ export function operationHit(operations: OperationColumns, row: number, forcing:
     ],
     fromUs: invokeUs,
     toUs: endUs,
+    // Without an answer, the end is only the client's timeout.
+    momentUs: outcome === 'ok' || outcome === 'fail' ? endUs : invokeUs,
+    operation: row,
   };
 }

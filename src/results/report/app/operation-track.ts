@@ -3,11 +3,14 @@ import type { ColourName } from '../page/colours.js';
 import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns, RunView } from '../run-view/run-view.js';
 import { Lane, NARROW } from './lane.js';
-import { operationHit, pinnedOperation } from './operation-details.js';
-import type { Palette } from './palette.js';
+import { operationHit } from './operation-details.js';
 import { type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
-const PLOT_HEIGHT = 260;
+const MIN_HEIGHT = 130;
+const MAX_HEIGHT = 320;
+/** Bars have labels only in lanes of at least this height. */
+const LABELLED_LANE = 16;
+const MAX_LABEL_WIDTH = 190;
 const DIMMED = 0.13;
 
 /** Operations by client. Processes that replace each other after an unknown outcome share a lane. */
@@ -21,9 +24,10 @@ export class OperationTrack implements Track {
   private readonly byLane: readonly Lane[];
   private readonly operations: OperationColumns;
 
-  constructor(view: RunView) {
+  /** @param room the height that is left for the track */
+  constructor(view: RunView, room: number) {
     this.operations = view.operations;
-    this.lane = Math.max(4, Math.min(20, PLOT_HEIGHT / view.lanes));
+    this.lane = Math.max(4, Math.min(20, Math.max(MIN_HEIGHT, Math.min(MAX_HEIGHT, room - 10)) / view.lanes));
     this.thick = Math.round(this.lane - Math.min(4, this.lane * 0.3));
     this.height = this.lane * view.lanes + 10;
     const rows = Array.from({ length: view.lanes }, (): number[] => []);
@@ -35,12 +39,14 @@ export class OperationTrack implements Track {
     const { context, palette, scene } = frame;
     context.font = SMALL_FONT;
     context.textAlign = 'left';
-    for (const [index, lane] of this.byLane.entries()) this.drawLane(frame, lane, index);
+    const wide = this.byLane.flatMap((lane, index) => this.drawLane(frame, lane, index));
     // Draw the anomaly's operations and the pinned one last, so that neighbours do not cover them.
-    const pinned = pinnedOperation(scene);
-    for (const row of [...scene.forcing, ...(pinned === undefined ? [] : [pinned])]) {
-      const { invokeUs, endUs } = this.operations;
-      if ((endUs[row] ?? 0) < scene.viewport.fromUs || (invokeUs[row] ?? 0) > scene.viewport.toUs) continue;
+    const pinned = scene.pinned?.operation;
+    const { invokeUs, endUs } = this.operations;
+    const marked = [...new Set([...(pinned === undefined ? [] : [pinned]), ...scene.forcing])].filter(
+      (row) => (endUs[row] ?? 0) >= scene.viewport.fromUs && (invokeUs[row] ?? 0) <= scene.viewport.toUs,
+    );
+    for (const row of marked.toReversed()) {
       const { from, top, width } = this.barOf(frame, row);
       context.clearRect(from, top, width, this.thick);
       this.drawBar(frame, row, scene.forcing.has(row) ? 'anomaly' : outcomeOf(this.operations, row));
@@ -49,9 +55,51 @@ export class OperationTrack implements Track {
       context.strokeRect(from - 1.5, top - 1.5, Math.max(3, width) + 3, this.thick + 3);
       context.lineWidth = 1;
     }
+    this.labelMarked(frame, marked);
+    if (this.lane >= LABELLED_LANE) for (const row of wide) this.labelInside(frame, row);
   }
 
-  private drawLane(frame: Frame, lane: Lane, index: number): void {
+  /** The y coordinate of an operation's bar. */
+  topOf(row: number): number {
+    return 5 + Math.round(((this.operations.process[row] ?? 0) % this.byLane.length) * this.lane);
+  }
+
+  /** Labels the operations that matter most. If a bar is too small for its label, the label goes beside the bar. */
+  private labelMarked(frame: Frame, rows: readonly number[]): void {
+    const { context, labels, palette, left, right } = frame;
+    const outside = rows.flatMap((row) => {
+      const { from, top, width } = this.barOf(frame, row);
+      const text = fitText(context, textOf(this.operations, row), MAX_LABEL_WIDTH);
+      const [length, y] = [context.measureText(text).width, top + this.thick / 2 + 4];
+      const fits = this.lane >= LABELLED_LANE && length <= width - 8;
+      if (fits) this.labelInside(frame, row);
+      labels.reserve(from, width, y);
+      return fits ? [] : [{ text, length, y, sides: [from + width + 7, from - length - 7], from }];
+    });
+    for (const { text, length, y, sides, from } of outside) {
+      const x = Math.min(from, right - length);
+      const spot = [...sides.map((side) => ({ x: side, y })), { x, y: y - 15 }, { x, y: y + 15 }].find(
+        (at) =>
+          at.x >= left && at.x <= right - length && at.y > 9 && at.y < this.height && labels.isFree(at.x, length, at.y),
+      );
+      if (!spot) continue;
+      context.fillStyle = palette.color('panel');
+      context.fillRect(spot.x - 3, spot.y - 11, length + 6, 14);
+      context.fillStyle = palette.color('ink');
+      labels.write(text, spot.x, spot.y);
+    }
+  }
+
+  private labelInside(frame: Frame, row: number): void {
+    const { context, labels, palette, scene } = frame;
+    const { from, top, width } = this.barOf(frame, row);
+    if (width <= 40 || scene.dimmed[row] === 1) return;
+    context.fillStyle = palette.color(outcomeOf(this.operations, row) === 'ok' ? 'panel' : 'ink');
+    labels.write(fitText(context, textOf(this.operations, row), width - 8), from + 5, top + this.thick / 2 + 4);
+  }
+
+  /** @returns the rows of the operations that were drawn one by one */
+  private drawLane(frame: Frame, lane: Lane, index: number): number[] {
     const { context, palette, scene, left, right } = frame;
     const top = 5 + index * this.lane;
     const { wide, narrow } = lane.bars(scene.viewport, right - left, scene.dimmed);
@@ -64,19 +112,20 @@ export class OperationTrack implements Track {
       (from, width) => context.fillRect(Math.round(left + from), Math.round(top), Math.round(width), this.thick),
     );
     context.globalAlpha = 1;
-    if (index % Math.ceil(12 / this.lane) !== 0) return;
+    if (index % Math.ceil(12 / this.lane) !== 0) return wide;
     const [from, to] = lane.ends(scene.viewport).map((row) => this.operations.process[row ?? -1]);
     if (from !== undefined) {
-      this.label(context, palette, left, top + this.thick / 2 + 4, from === to ? `${from}` : `${from} … ${to}`);
+      this.label(frame, top + this.thick / 2 + 4, from === to ? `${from}` : `${from} … ${to}`);
     }
+    return wide;
   }
 
   private barOf({ left, right, x }: Frame, row: number): { from: number; top: number; width: number } {
-    const { invokeUs, endUs, process } = this.operations;
+    const { invokeUs, endUs } = this.operations;
     // Whole pixels are sharper, and faster to fill.
     const from = Math.round(Math.max(left, x(invokeUs[row] ?? 0)));
     const width = Math.max(1, Math.round(Math.min(right, x(endUs[row] ?? 0))) - from - 1);
-    return { from, width, top: 5 + Math.round(((process[row] ?? 0) % this.byLane.length) * this.lane) };
+    return { from, width, top: this.topOf(row) };
   }
 
   private drawBar(frame: Frame, row: number, colour: ColourName): void {
@@ -96,19 +145,15 @@ export class OperationTrack implements Track {
     }
     context.fillRect(from, top, width, thick);
     context.globalAlpha = 1;
-    if (width > 40 && this.lane >= 13 && !dim) {
-      context.fillStyle = outcome === 'ok' ? palette.color('panel') : palette.color('ink');
-      context.fillText(fitText(context, textOf(operations, row), width - 8), from + 5, top + thick / 2 + 4);
-    }
   }
 
   /** Names the process of a lane, or the first and the last if several replaced each other. */
-  private label(context: CanvasRenderingContext2D, palette: Palette, left: number, y: number, name: string): void {
+  private label({ context, labels, palette, left }: Frame, y: number, name: string): void {
     context.fillStyle = palette.color('muted');
     context.textAlign = 'right';
     const full = `process ${name}`;
-    context.fillText(
-      context.measureText(full).width < left - 12 ? full : fitText(context, name, left - 12),
+    labels.write(
+      context.measureText(full).width < left - 12 ? full : fitText(context, `p${name}`, left - 12),
       left - 8,
       y,
     );

@@ -2,7 +2,7 @@ import { Palette } from './palette.js';
 import type { Scene } from './track.js';
 import { underFault } from './under-fault.js';
 
-const HEIGHT = 46;
+const HEIGHT = 32;
 
 /** A strip with the whole run: rate, faults and anomalies. A frame marks what the timeline shows; drag it to move. */
 export class Overview {
@@ -45,7 +45,7 @@ export class Overview {
     context.fillStyle = palette.color('ok');
     context.globalAlpha = 0.55;
     for (const [bin, count] of rate.ok.entries()) {
-      const tall = (count / high) * (HEIGHT - 12);
+      const tall = (count / high) * (HEIGHT - 6);
       context.fillRect(x(bin * rate.binUs), HEIGHT - tall, Math.max(0.5, x(rate.binUs) - 0.2), tall);
     }
     context.globalAlpha = 1;

@@ -13,7 +13,7 @@ export class RateTrack implements Track {
 
   constructor(private readonly view: RunView) {}
 
-  draw({ context, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
     const { rate } = this.view;
     const perSecond = 1e6 / rate.binUs;
     const { fromUs, toUs } = scene.viewport;
@@ -38,8 +38,7 @@ export class RateTrack implements Track {
       context.fillStyle = palette.color('line');
       context.fillRect(left, Math.round(y(mark)), right - left, 1);
       context.fillStyle = palette.color('muted');
-      // Skip labels near the top, where the track's title is.
-      if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
+      labels.write(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
     const trace = (series: readonly number[]) => {
       context.beginPath();

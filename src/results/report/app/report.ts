@@ -1,6 +1,7 @@
 import { unpackTraffic } from '../messages/packed-traffic.js';
 import { type StoredView, unpackOperations } from '../run-view/packed-operations.js';
 import { wireCopyButtons } from './dom.js';
+import { wireFolds } from './folds.js';
 import { Timeline } from './timeline.js';
 
 wireCopyButtons();
@@ -11,6 +12,7 @@ if (root && data) {
     const view = stored as StoredView;
     const operations = unpackOperations(view.operations);
     new Timeline(root, { ...view, operations, traffic: unpackTraffic(view.traffic), batchPhases: undefined }).mount();
+    wireFolds();
   });
 }
 

@@ -1,32 +1,33 @@
-import { inTime } from '../../verdict/findings.js';
-import { anomalyMoments, anomalySpan, type Span } from '../run-view/anomaly-span.js';
+import { formatTime } from '../axis.js';
+import { anomalyMoments, provingRows } from '../run-view/anomaly-span.js';
 import type { RunView } from '../run-view/run-view.js';
 import { fragmentOf, placeOf } from './address.js';
-import { button, element } from './dom.js';
+import { element } from './dom.js';
+import { EventList } from './event-list.js';
 import { Finder } from './finder.js';
+import { Inspector } from './inspector.js';
 import { legend } from './legend.js';
-import { LogPanel } from './log-panel.js';
-import { firstFrom, operationHit, pinnedOperation } from './operation-details.js';
+import { firstFrom, operationHit } from './operation-details.js';
 import { dimOthers, matching, NO_FILTER, type OperationFilter } from './operation-filter.js';
 import { Overview } from './overview.js';
 import { wirePointer } from './pointer.js';
+import { type RunEvents, runEventsOf } from './run-events.js';
 import { controlsHelp, toolbar } from './toolbar.js';
-import { hitDetails, Tooltip } from './tooltip.js';
-import type { Hit, Scene } from './track.js';
+import { Tooltip } from './tooltip.js';
+import { type Hit, momentOf, type Scene } from './track.js';
 import { TrackCanvas } from './track-canvas.js';
 import { Viewport } from './viewport.js';
 
-/** The zoomable timeline of a run: an overview, the tracks, and the details of what the reader points at or pins. */
+/** The zoomable timeline of a run: the event list, the tracks and the inspector, which share one selection. */
 export class Timeline {
   private readonly scene: Scene;
   private readonly tracks: TrackCanvas;
   private readonly overview: Overview;
   private readonly finder: Finder;
-  private readonly logs: LogPanel | undefined;
+  private readonly events: RunEvents;
+  private readonly eventList: EventList;
+  private readonly inspector: Inspector;
   private readonly tooltip = new Tooltip();
-  private readonly pinned = element('div', { class: 'pinned', 'aria-live': 'polite' });
-  private readonly anomalies: readonly Span[];
-  private nextAnomaly = 0;
   private scheduled = false;
   /** The URL fragment for the current view. It is written to the URL only once the reader changes the view. */
   private fragment = '';
@@ -36,18 +37,12 @@ export class Timeline {
     private readonly root: HTMLElement,
     private readonly view: RunView,
   ) {
-    const anomalies = view.run.checks.flatMap((check, c) =>
-      check.anomalies.map((anomaly, a) => ({ anomaly, rows: view.anomalyOperations[c]?.[a] ?? [] })),
-    );
-    // Order the anomalies as the page does, with the cause first.
-    this.anomalies = inTime(anomalies, ({ anomaly }) => anomaly).flatMap(
-      ({ anomaly, rows }) => anomalySpan(view, anomaly, rows) ?? [],
-    );
+    const anomalies = view.run.checks.flatMap((check) => check.anomalies);
     this.scene = {
       view,
       viewport: new Viewport(view.endUs),
       forcing: new Set(view.anomalyOperations.flat(2)),
-      moments: anomalies.flatMap(({ anomaly, rows }) => anomalyMoments(anomaly, rows)),
+      moments: anomalies.flatMap((anomaly) => anomalyMoments(anomaly, provingRows(view, anomaly))),
       filter: NO_FILTER,
       dimmed: new Uint8Array(view.operations.process.length),
       pinned: undefined,
@@ -58,45 +53,51 @@ export class Timeline {
       find: (filter) => this.find(filter),
       step: (by) => this.stepOperation(by),
     });
-    const hasLines = view.logs.length + view.notes.length > 0;
-    this.logs = hasLines ? new LogPanel(view, this.scene.viewport, (timeUs) => this.goTo(timeUs)) : undefined;
+    this.events = runEventsOf(view);
+    this.eventList = new EventList(this.events, (hit) => this.open(hit));
+    this.inspector = new Inspector(this.scene, {
+      choose: (hit) => this.goTo(hit),
+      zoomTo: (hit) => this.open(hit),
+      clear: () => {
+        this.pin(undefined);
+        this.tracks.canvas.focus({ preventScroll: true });
+      },
+    });
   }
 
   /** Inserts the timeline into the page. It opens at the chosen time, or else at the first anomaly. */
   mount(): void {
-    const stage = element(
-      'div',
-      { class: 'instrument panel' },
-      this.overview.canvas,
-      this.tracks.canvas,
-      this.tooltip.element,
-      this.pinned,
-      legend(this.view),
-    );
+    const { root, tracks, events } = this;
+    tracks.pane.append(this.tooltip.element);
     const bar = toolbar(this.scene, {
-      anomalies: this.anomalies.length,
-      showNextAnomaly: () => this.showNextAnomaly(),
+      anomalies: events.anomalies.length,
+      finder: this.finder.element,
+      showNextAnomaly: () => this.openNext(events.anomalies),
+      toggleCharts: () => tracks.toggleCharts(),
       redraw: () => this.redraw(),
     });
-    // The log panel goes beside the timeline only if there are logs. A few notes do not justify the width.
-    const desk = element(
+    bar.prepend(root.querySelector('h2') ?? '');
+    const stage = element('div', { class: 'instrument' }, this.overview.canvas, tracks.pane);
+    const viewer = element(
       'div',
-      { class: this.view.logs.length > 0 ? 'desk beside' : 'desk' },
+      { class: 'viewer panel' },
+      bar,
+      this.eventList.element,
       stage,
-      this.logs?.element ?? '',
+      this.inspector.element,
     );
-    this.root.replaceChildren(bar, this.finder.element, desk, controlsHelp());
-    this.showPinned(undefined);
+    root.replaceChildren(viewer, legend(this.view), controlsHelp());
+    tracks.layOut();
     // Draw the whole run once during loading, because the first drawing is slow while the browser compiles its loops.
     this.draw();
     this.find(NO_FILTER);
     this.listen();
-    if (this.view.aroundUs !== undefined) this.goTo(this.view.aroundUs);
-    else if (this.anomalies.length > 0) this.showNextAnomaly();
-    if (this.openAddress()) this.root.scrollIntoView({ behavior: 'instant' });
+    if (this.view.aroundUs !== undefined) this.goTo(this.timeHit(this.view.aroundUs));
+    else this.openNext(events.anomalies);
+    if (this.openAddress()) this.scrollHere('instant');
     this.fragment = this.currentFragment();
     this.draw();
-    this.logs?.follow();
+    this.inspector.follow();
   }
 
   private find(filter: OperationFilter): void {
@@ -112,6 +113,9 @@ export class Timeline {
   private openAddress(): boolean {
     const place = placeOf(location.hash);
     if (!place) return false;
+    const hit = place.atUs === undefined ? this.eventList.find(place.item) : this.timeHit(place.atUs);
+    if (hit) this.open(hit);
+    else this.pin(undefined);
     if (place.span) this.scene.viewport.show(place.span.fromUs, place.span.toUs);
     this.find(place.filter);
     const { operations } = this.view;
@@ -123,21 +127,23 @@ export class Timeline {
   }
 
   private currentFragment(): string {
-    const { viewport, filter } = this.scene;
-    const row = pinnedOperation(this.scene);
+    const { viewport, filter, pinned } = this.scene;
+    const row = this.scene.pinned?.operation;
     const { process, invokeUs } = this.view.operations;
     return fragmentOf({
       span: viewport,
       filter,
+      item: this.eventList.find(pinned?.key)?.key,
+      atUs: pinned && momentOf(this.scene),
       operation: row === undefined ? undefined : { process: process[row] ?? 0, invokeUs: invokeUs[row] ?? 0 },
     });
   }
 
-  /** Updates the URL and the logs after a debounce, because browsers limit how often a page may change its URL. */
+  /** Updates the URL and the inspector after a debounce, because browsers limit how often a page may change its URL. */
   private followLater(): void {
     clearTimeout(this.pauseTimer);
     this.pauseTimer = setTimeout(() => {
-      this.logs?.follow();
+      this.inspector.follow();
       const fragment = this.currentFragment();
       if (fragment === this.fragment) return;
       this.fragment = fragment;
@@ -145,31 +151,48 @@ export class Timeline {
     }, 300);
   }
 
-  /** Shows a time span with some time before and after it. */
-  private show(fromUs: number, toUs: number): void {
-    const margin = Math.max(toUs - fromUs, 20_000) * 0.6;
-    this.scene.viewport.show(fromUs - margin, toUs + margin);
-    this.redraw();
+  /** Selects an item, and shows its time span with some time before and after it. */
+  private open(hit: Hit): void {
+    const margin = Math.max(hit.toUs - hit.fromUs, 20_000) * 0.3;
+    this.scene.viewport.show(hit.fromUs - margin, hit.toUs + margin);
+    this.pin(hit);
   }
 
-  /** Centres the timeline on a time, and shows at most a second. */
-  private goTo(timeUs: number): void {
-    const halfUs = Math.min(this.scene.viewport.spanUs, 1_000_000) / 2;
-    this.scene.viewport.show(timeUs - halfUs, timeUs + halfUs);
-    this.redraw();
+  /** Opens the item that follows the selected one in a list, or else the first item. */
+  private openNext(hits: readonly Hit[]): void {
+    const next = hits[(hits.findIndex(({ key }) => key === this.scene.pinned?.key) + 1) % hits.length];
+    if (next) this.open(next);
   }
 
-  private showNextAnomaly(): void {
-    const span = this.anomalies[this.nextAnomaly % this.anomalies.length];
-    this.nextAnomaly++;
-    if (span) this.show(span.fromUs, span.toUs);
+  /** Selects an instant, and shows at most a second around it. The timeline stays still if it already does. */
+  private goTo(hit: Hit): void {
+    const { viewport } = this.scene;
+    const halfUs = Math.min(viewport.spanUs, 1_000_000) / 2;
+    if (viewport.spanUs > 2 * halfUs || Math.abs(hit.fromUs - viewport.middleUs) > halfUs)
+      viewport.show(hit.fromUs - halfUs, hit.fromUs + halfUs);
+    this.pin(hit);
+  }
+
+  /** A time as an item that can be selected. */
+  private timeHit(timeUs: number): Hit {
+    const atUs = Math.max(0, Math.min(this.view.endUs, timeUs));
+    return {
+      key: 'time',
+      title: `The cluster at ${formatTime(atUs, 1)}`,
+      rows: [],
+      fromUs: atUs,
+      toUs: atUs,
+      momentUs: atUs,
+    };
   }
 
   private stepOperation(by: 1 | -1): void {
     const { operations } = this.view;
     const { viewport, forcing, dimmed } = this.scene;
-    const current = pinnedOperation(this.scene);
-    const start = firstFrom(operations, viewport.fromUs);
+    const current = this.scene.pinned?.operation;
+    const momentUs = momentOf(this.scene);
+    const isInView = this.scene.pinned && momentUs >= viewport.fromUs && momentUs <= viewport.toUs;
+    const start = firstFrom(operations, isInView ? momentUs : viewport.fromUs);
     let row = current !== undefined ? current + by : by === 1 ? start : start - 1;
     while (dimmed[row] === 1) row += by;
     const invokeUs = operations.invokeUs[row];
@@ -182,22 +205,15 @@ export class Timeline {
 
   private pin(hit: Hit | undefined): void {
     this.scene.pinned = hit;
-    this.showPinned(hit);
+    this.eventList.mark(hit);
+    this.inspector.follow();
+    if (hit) this.tracks.scrollTo(hit);
     this.redraw();
   }
 
-  private showPinned(hit: Hit | undefined): void {
-    if (!hit) {
-      const hint = 'Click anything on the timeline to keep its details here.';
-      this.pinned.replaceChildren(element('span', { class: 'muted' }, hint));
-      return;
-    }
-    const zoom = button('Zoom in', 'Zoom the timeline to this item', () => this.show(hit.fromUs, hit.toUs));
-    const close = button('Close', 'Close these details', () => this.pin(undefined));
-    this.pinned.replaceChildren(
-      hitDetails(hit),
-      element('p', { class: 'toolbar', style: 'margin:8px 0 0' }, zoom, close),
-    );
+  /** Scrolls the page so that the timeline and its panes are wholly in view. */
+  private scrollHere(behavior: ScrollBehavior = 'auto'): void {
+    this.root.firstElementChild?.scrollIntoView({ behavior, block: 'nearest' });
   }
 
   private listen(): void {
@@ -205,33 +221,44 @@ export class Timeline {
     wirePointer(this.tracks, this.scene.viewport, {
       hover: (x, y) => this.hover(x, y),
       leave: () => this.tooltip.hide(),
-      click: (x, y) => this.pin(this.tracks.hitAt(x, y)),
+      click: (x, y) => {
+        this.pin({ ...this.timeHit(this.tracks.timeAt(x)), ...this.tracks.hitAt(x, y) });
+        this.scrollHere();
+      },
       redraw: () => this.redraw(),
     });
+    this.eventList.element.addEventListener('click', () => this.scrollHere());
     canvas.addEventListener('keydown', (event) => {
-      if (this.pressed(event.key)) {
+      if (event.ctrlKey || event.metaKey || event.altKey) return;
+      if (this.pressed(event.key.length === 1 ? event.key.toLowerCase() : event.key)) {
+        this.scrollHere();
         event.preventDefault();
         this.redraw();
       }
     });
-    addEventListener('hashchange', () => this.openAddress());
-    new ResizeObserver(() => this.redraw()).observe(this.root);
+    addEventListener('hashchange', () => this.openAddress() && this.scrollHere());
+    new ResizeObserver(() => {
+      this.tracks.layOut();
+      this.redraw();
+    }).observe(this.tracks.pane, { box: 'border-box' });
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.redraw());
     // Switch to the light colours while printing, because paper is white.
     const scheme = document.documentElement.dataset;
     addEventListener('beforeprint', () => {
       scheme.scheme = 'light';
+      this.tracks.layOut(Number.POSITIVE_INFINITY);
       this.draw();
     });
     addEventListener('afterprint', () => {
       delete scheme.scheme;
+      this.tracks.layOut();
       this.draw();
     });
-    for (const each of document.querySelectorAll<HTMLElement>('[data-jump]')) {
+    for (const each of document.querySelectorAll<HTMLElement>('[data-jump], [data-select]')) {
       each.addEventListener('click', () => {
         const [fromUs = 0, toUs = 0] = (each.dataset.jump ?? '').split(',').map(Number);
-        this.show(fromUs, toUs);
-        this.root.scrollIntoView();
+        this.open(this.eventList.find(each.dataset.select) ?? { ...this.timeHit((fromUs + toUs) / 2), fromUs, toUs });
+        this.scrollHere();
         canvas.focus({ preventScroll: true });
       });
     }
@@ -247,7 +274,7 @@ export class Timeline {
   /** Handles a key press. Returns false if the key has no binding. */
   private pressed(key: string): boolean {
     const { viewport } = this.scene;
-    const middle = (viewport.fromUs + viewport.toUs) / 2;
+    const middle = viewport.middleUs;
     switch (key) {
       case 'ArrowLeft':
         viewport.pan(-viewport.spanUs / 8);
@@ -271,7 +298,11 @@ export class Timeline {
         this.stepOperation(key === 'n' ? 1 : -1);
         return true;
       case 'a':
-        if (this.anomalies.length > 0) this.showNextAnomaly();
+      case 'f':
+        this.openNext(key === 'a' ? this.events.anomalies : this.events.faults);
+        return true;
+      case 'Enter':
+        this.pin(this.timeHit(middle));
         return true;
       case 'Escape':
         this.pin(undefined);

@@ -3,36 +3,50 @@ import type { Scene } from './track.js';
 
 interface ToolbarActions {
   readonly anomalies: number;
+  readonly finder: HTMLElement;
   showNextAnomaly(): void;
+  /** Returns whether the charts are shown now. */
+  toggleCharts(): boolean;
   /** Called after the viewport has changed. */
   redraw(): void;
 }
 
 /** The buttons above the timeline. */
-export function toolbar(scene: Scene, { anomalies, showNextAnomaly, redraw }: ToolbarActions): HTMLElement {
+export function toolbar(
+  scene: Scene,
+  { anomalies, finder, showNextAnomaly, toggleCharts, redraw }: ToolbarActions,
+): HTMLElement {
   const { viewport, view } = scene;
-  const middle = () => (viewport.fromUs + viewport.toUs) / 2;
   const changing = (text: string, label: string, change: () => void) =>
     button(text, label, () => {
       change();
       redraw();
     });
-  const bar = element('div', { class: 'toolbar', role: 'toolbar', 'aria-label': 'Timeline' });
+  const bar = element('div', { class: 'toolbar' });
   bar.append(
     element(
       'span',
       { class: 'group' },
-      changing('−', 'Zoom out', () => viewport.zoom(2, middle())),
-      changing('+', 'Zoom in', () => viewport.zoom(0.5, middle())),
+      changing('−', 'Zoom out', () => viewport.zoom(2, viewport.middleUs)),
+      changing('+', 'Zoom in', () => viewport.zoom(0.5, viewport.middleUs)),
+    ),
+    element(
+      'span',
+      { class: 'group pan' },
       changing('←', 'Earlier', () => viewport.pan(-viewport.spanUs / 3)),
       changing('→', 'Later', () => viewport.pan(viewport.spanUs / 3)),
     ),
     changing('Whole run', 'Show the whole run', () => viewport.all()),
   );
   if (anomalies > 0) {
-    const text = anomalies === 1 ? 'Show the anomaly' : 'Next anomaly';
+    const text = anomalies === 1 ? 'Show anomaly' : 'Next anomaly';
     bar.append(button(text, text, showNextAnomaly));
   }
+  const charts = changing('Charts', 'Charts of latency, progress and rate', () => {
+    charts.setAttribute('aria-pressed', String(toggleCharts()));
+  });
+  charts.setAttribute('aria-pressed', 'false');
+  bar.append(charts);
   // Offer to load more only if the page is served: `assay serve` can render it again around another time, but a page
   // opened from a file cannot.
   const isSampled = view.operations.total > view.operations.process.length;
@@ -43,11 +57,15 @@ export function toolbar(scene: Scene, { anomalies, showNextAnomaly, redraw }: To
         'Load everything here',
         'Load everything here: operations, messages and logs in the middle of the timeline',
         () => {
-          location.assign(`?around=${(middle() / 1e6).toFixed(3)}${location.hash}`);
+          location.assign(`?around=${(viewport.middleUs / 1e6).toFixed(3)}${location.hash}`);
         },
       ),
     );
   }
+  // Only a narrow screen shows this button, and hides the finder until the button is pressed.
+  const find = element('button', { type: 'button', class: 'find', 'aria-expanded': 'false' }, 'Find');
+  find.addEventListener('click', () => find.setAttribute('aria-expanded', String(find.ariaExpanded !== 'true')));
+  bar.append(find, finder);
   return bar;
 }
 
@@ -55,6 +73,6 @@ export function toolbar(scene: Scene, { anomalies, showNextAnomaly, redraw }: To
 export function controlsHelp(): HTMLElement {
   const line = element('p', { class: 'muted keys' });
   line.innerHTML =
-    'Drag to move. Click the timeline, then scroll to zoom; <kbd>Ctrl</kbd> + scroll always zooms. Keys: <kbd>←</kbd> <kbd>→</kbd> move, <kbd>+</kbd> <kbd>−</kbd> zoom, <kbd>0</kbd> shows the whole run, <kbd>N</kbd> and <kbd>P</kbd> step to the next and previous operation, <kbd>A</kbd> to the next anomaly.';
+    'Drag to move. Click, then scroll to zoom. Keys: <kbd>←</kbd> <kbd>→</kbd> move, <kbd>+</kbd> <kbd>−</kbd> zoom, <kbd>0</kbd> whole run, <kbd>N</kbd> <kbd>P</kbd> next and previous operation, <kbd>A</kbd> next anomaly, <kbd>F</kbd> next fault, <kbd>↑</kbd> <kbd>↓</kbd> step through a list.';
   return line;
 }

@@ -6,14 +6,14 @@ import type { TrackCanvas } from './track-canvas.js';
 export class Tooltip {
   readonly element = element('div', { class: 'tip', hidden: '' });
 
-  show(hit: Hit, x: number, y: number, { canvas, height }: TrackCanvas): void {
+  show(hit: Hit, x: number, y: number, { canvas, pane }: TrackCanvas): void {
     const tip = this.element;
     tip.replaceChildren(hitDetails(hit));
     tip.hidden = false;
     const left = x + 16 + tip.offsetWidth > canvas.clientWidth ? x - 16 - tip.offsetWidth : x + 16;
-    const lowest = canvas.offsetTop + height - tip.offsetHeight;
+    const lowest = pane.scrollTop + pane.clientHeight - tip.offsetHeight;
     tip.style.left = `${Math.max(4, left)}px`;
-    tip.style.top = `${Math.max(4, Math.min(canvas.offsetTop + y + 12, lowest))}px`;
+    tip.style.top = `${Math.max(4, Math.min(y + 12, lowest))}px`;
   }
 
   hide(): void {

@@ -1,32 +1,43 @@
 import type { RunView } from '../run-view/run-view.js';
 import { AxisTrack } from './axis-track.js';
 import { CommitTrack } from './commit-track.js';
-import { element } from './dom.js';
+import { element, reveal } from './dom.js';
 import { FaultTrack } from './fault-track.js';
+import { Labels } from './labels.js';
 import { LatencyTrack } from './latency-track.js';
 import { MessageTrack } from './message-track.js';
 import { NodeTrack } from './node-track.js';
 import { OperationTrack } from './operation-track.js';
 import { Palette } from './palette.js';
 import { RateTrack } from './rate-track.js';
-import { FONT, type Hit, type Scene, type Track } from './track.js';
+import { FONT, fitText, type Hit, momentOf, type Scene, SMALL_FONT, type Track } from './track.js';
 import { underFault } from './under-fault.js';
 
 const GAP = 8;
 
-/** The tracks of the timeline, from top to bottom. */
-function tracksOf(view: RunView): Track[] {
-  const hasProgress = view.nodes.some(({ commit }) => commit.index.length > 0);
-  return [
+/**
+ * The tracks of the timeline from top to bottom, for a pane of this height. Charts follow the operations and messages as
+ * far as they fit, or replace them.
+ */
+function tracksOf(view: RunView, charts: readonly Track[], height: number, onlyCharts: boolean): Track[] {
+  const head = [
     new AxisTrack(),
     new FaultTrack(view),
     ...view.nodes.map((node, index) => new NodeTrack(node, index, view)),
-    ...(hasProgress ? [new CommitTrack(view)] : []),
-    ...(view.traffic.messages.length > 0 ? [new MessageTrack(view)] : []),
-    new OperationTrack(view),
-    new LatencyTrack(view),
-    new RateTrack(view),
   ];
+  if (onlyCharts) return [...head, ...charts];
+  const messages = view.traffic.messages.length > 0 ? [new MessageTrack(view)] : [];
+  const tracks: Track[] = [
+    ...head,
+    new OperationTrack(view, height - heightOf([...head, ...messages]) - GAP),
+    ...messages,
+  ];
+  for (const chart of charts) if (heightOf([...tracks, chart]) <= height) tracks.push(chart);
+  return tracks;
+}
+
+function heightOf(tracks: readonly Track[]): number {
+  return tracks.reduce((sum, track) => sum + track.height + (track instanceof NodeTrack ? 0 : GAP), 0);
 }
 
 interface PlacedTrack {
@@ -40,10 +51,14 @@ export class TrackCanvas {
     tabindex: '0',
     role: 'application',
     'aria-label':
-      'Timeline of the run. Arrow keys move, plus and minus zoom, 0 shows the whole run, N and P step through operations, A goes to the next anomaly.',
+      'Timeline of the run. Arrow keys move, plus and minus zoom, 0 shows the whole run, N and P step through operations, A selects the next anomaly, F the next fault, and Enter the time in the middle.',
   });
-  readonly height: number;
-  private readonly tracks: readonly PlacedTrack[];
+  /** The pane around the canvas. It scrolls if the tracks do not fit. */
+  readonly pane = element('div', { class: 'tracks' }, this.canvas);
+  private height = 0;
+  private tracks: readonly PlacedTrack[] = [];
+  private readonly charts: readonly Track[];
+  private onlyCharts = false;
   private readonly spansUnderFault: readonly { fromUs: number; toUs: number }[];
   /**
    * The canvas's width at the last drawing, cached because reading it from the DOM for every operation would be slow.
@@ -52,14 +67,34 @@ export class TrackCanvas {
 
   constructor(private readonly scene: Scene) {
     this.spansUnderFault = underFault(scene.view.faults);
-    let top = 0;
-    this.tracks = tracksOf(scene.view).map((track) => {
-      const placed = { track, top };
-      top += track.height + (track instanceof NodeTrack ? 0 : GAP);
-      return placed;
-    });
-    this.height = top;
+    const { view } = scene;
+    const hasProgress = view.nodes.some(({ commit }) => commit.index.length > 0);
+    this.charts = [new LatencyTrack(view), ...(hasProgress ? [new CommitTrack(view)] : []), new RateTrack(view)];
+  }
+
+  /** Chooses the tracks and their heights. */
+  layOut(room = this.pane.clientHeight): void {
+    const tracks = tracksOf(this.scene.view, this.charts, room, this.onlyCharts);
+    this.tracks = tracks.map((track, index) => ({ track, top: heightOf(tracks.slice(0, index)) }));
+    this.height = Math.floor(heightOf(tracks));
     this.canvas.style.height = `${this.height}px`;
+  }
+
+  /** Switches between operations and charts. Returns whether the charts are shown now. */
+  toggleCharts(): boolean {
+    this.onlyCharts = !this.onlyCharts;
+    this.layOut();
+    return this.onlyCharts;
+  }
+
+  /** Scrolls the pane to the track of an item. */
+  scrollTo({ operation, key }: Hit): void {
+    for (const { track, top } of this.tracks) {
+      if (track instanceof OperationTrack && operation !== undefined)
+        reveal(this.pane, top + track.topOf(operation), 24);
+      else if (track instanceof MessageTrack && /^(message|steps) /.test(key)) reveal(this.pane, top, track.height);
+      else if (track instanceof FaultTrack && key.startsWith('fault')) reveal(this.pane, 0, 0);
+    }
   }
 
   /** Microseconds that one pixel covers. */
@@ -97,15 +132,16 @@ export class TrackCanvas {
       context.save();
       context.translate(0, top);
       context.fillStyle = palette.color('muted');
-      context.font = FONT;
+      context.font = width < 500 ? SMALL_FONT : FONT;
       context.textAlign = 'left';
       // If the title does not fit, as on a phone, show only its first word.
-      const title = context.measureText(track.title).width > left ? track.title.replace(/,? .*/, '') : track.title;
-      context.fillText(title, 10, track instanceof NodeTrack ? 14 : 16, left - 13);
+      const title = context.measureText(track.title).width > left - 12 ? track.title.replace(/,? .*/, '') : track.title;
+      const labels = new Labels(context);
+      labels.write(fitText(context, title, left - 12), 10, track instanceof NodeTrack ? 14 : 16);
       context.beginPath();
       context.rect(0, 0, right + 2, track.height);
       context.clip();
-      track.draw({ context, palette, scene, left, right, x });
+      track.draw({ context, labels, palette, scene, left, right, x });
       context.restore();
       if (!(track instanceof NodeTrack) || track.title === scene.view.nodes.at(-1)?.id) {
         context.fillStyle = palette.color('line');
@@ -113,12 +149,21 @@ export class TrackCanvas {
       }
     }
     this.markMoments(context, palette, left, right);
+    // The cursor goes behind the tracks, so that it crosses out no label.
+    context.globalCompositeOperation = 'destination-over';
+    context.fillStyle = palette.color('accent');
+    const cursor = Math.round(x(momentOf(scene)));
+    if (cursor >= left && cursor <= right) {
+      context.fillRect(cursor - 1, 20, 2, height);
+      context.globalCompositeOperation = 'source-over';
+      context.fill(new Path2D(`M${cursor - 6} 19h12l-6 8z`));
+    }
     canvas.dataset.fromUs = String(Math.round(scene.viewport.fromUs));
     canvas.dataset.toUs = String(Math.round(scene.viewport.toUs));
   }
 
   private left(): number {
-    return this.width < 600 ? 58 : 96;
+    return this.width < 500 ? 68 : 98;
   }
 
   private plotWidth(): number {

@@ -1,4 +1,5 @@
 import type { RunView } from '../run-view/run-view.js';
+import type { Labels } from './labels.js';
 import type { OperationFilter } from './operation-filter.js';
 import type { Palette } from './palette.js';
 import type { Viewport } from './viewport.js';
@@ -11,6 +12,12 @@ export interface Hit {
   readonly rows: readonly (readonly [label: string, value: string])[];
   readonly fromUs: number;
   readonly toUs: number;
+  /** The moment that the inspector shows for the item. Default: the time that was clicked, or else `fromUs`. */
+  readonly momentUs?: number;
+  /** The row of the operation that the item is about. */
+  readonly operation?: number | undefined;
+  /** The value of `assay debug --at`, if a name is more exact than the time. */
+  readonly debugAt?: string;
 }
 
 /** The state that all tracks share. */
@@ -30,9 +37,15 @@ export interface Scene {
   pinned: Hit | undefined;
 }
 
+/** The moment that the inspector shows: that of the pinned item, or else the middle of the timeline. */
+export function momentOf({ pinned, viewport }: Scene): number {
+  return Math.round(pinned ? (pinned.momentUs ?? pinned.fromUs) : viewport.middleUs);
+}
+
 /** What a track needs to draw itself. The canvas is translated so that the track's top is at 0. */
 export interface Frame {
   readonly context: CanvasRenderingContext2D;
+  readonly labels: Labels;
   readonly palette: Palette;
   readonly scene: Scene;
   readonly left: number;

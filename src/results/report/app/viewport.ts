@@ -11,6 +11,10 @@ export class Viewport {
     return this.toUs - this.fromUs;
   }
 
+  get middleUs(): number {
+    return (this.fromUs + this.toUs) / 2;
+  }
+
   show(fromUs: number, toUs: number): void {
     const span = Math.min(this.endUs, Math.max(MIN_SPAN_US, toUs - fromUs));
     const middle = (fromUs + toUs) / 2;

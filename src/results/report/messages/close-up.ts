@@ -7,12 +7,16 @@ export const FIGURE_MESSAGES = 40;
 export const SHARE_BEFORE = 0.8;
 
 /** The last messages before a moment and the first after it, for one figure. Undefined if none were read there. */
-export function closeUp({ spans, messages, steps }: Traffic, momentUs: Micros): Exchange | undefined {
+export function closeUp(
+  { spans, messages, steps }: Traffic,
+  momentUs: Micros,
+  count = FIGURE_MESSAGES,
+): Exchange | undefined {
   const covering = spans.filter(({ fromUs, toUs }) => fromUs <= momentUs && momentUs <= toUs);
   const near = messages.filter(({ sentUs }) => covering.some(({ fromUs, toUs }) => fromUs <= sentUs && sentUs <= toUs));
   const split = near.findLastIndex(({ sentUs }) => sentUs <= momentUs) + 1;
-  const before = FIGURE_MESSAGES * SHARE_BEFORE;
-  const shown = near.slice(Math.max(0, split - before), split + FIGURE_MESSAGES - before);
+  const before = Math.round(count * SHARE_BEFORE);
+  const shown = near.slice(Math.max(0, split - before), split + count - before);
   if (shown.length === 0) return undefined;
   const times = [momentUs, ...shown.map(({ sentUs }) => sentUs)];
   const [fromUs, toUs] = [Math.min(...times), Math.max(...times)];

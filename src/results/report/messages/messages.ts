@@ -37,6 +37,12 @@ export interface Traffic extends Pick<Exchange, 'messages' | 'steps'> {
   readonly spans: readonly { readonly fromUs: Micros; readonly toUs: Micros }[];
 }
 
+/** A time, and how many messages around it to read. */
+export interface Focus {
+  readonly momentUs: Micros;
+  readonly messages: number;
+}
+
 /** An operation of a client, as a figure of messages shows it. */
 export interface ClientCall {
   /** "process 3" */

@@ -1,7 +1,7 @@
 import type { Micros } from '../../../core/kernel/units.js';
 import { Nearest } from '../run-view/nearest.js';
 import { SHARE_BEFORE } from './close-up.js';
-import type { LocalStep, Message, Traffic } from './messages.js';
+import type { Focus, LocalStep, Message, Traffic } from './messages.js';
 import { pairArrivals } from './pair-arrivals.js';
 import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js';
 
@@ -14,12 +14,6 @@ const NEAR_US = 10_000_000;
 const LONGEST_FLIGHT_US = 30_000_000;
 /** Longer contents are cut: a message may hold a whole log. */
 const MAX_CONTENT = 600;
-
-/** A time, and how many messages around it to read. */
-export interface Focus {
-  readonly momentUs: Micros;
-  readonly messages: number;
-}
 
 /** All sends and arrivals of identical messages on one link. */
 interface Copies {

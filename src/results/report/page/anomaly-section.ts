@@ -4,17 +4,21 @@ import { describeMark } from '../../words/describe-caveats.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUp } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
-import { anomalySpan } from '../run-view/anomaly-span.js';
+import { anomalySpan, provingRows, provingSteps } from '../run-view/anomaly-span.js';
 import { mainCrashOf } from '../run-view/crash-log.js';
+import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
+import { NARROW, WIDE } from './figure-layout.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { messagesFigure } from './messages-figure.js';
 import { miniTimeline } from './mini-timeline.js';
+import { showButton } from './show-button.js';
 
 /** How many items the page lists at most: findings after the first, and further anomalies of one finding. */
 const MAX_MORE = 40;
-/** The button "Show" opens the timeline this long before an anomaly: a few round trips. */
-const CLOSE_US = 40_000;
+/** How many messages the narrow drawing of a space-time diagram can show legibly. */
+const NARROW_MESSAGES = 15;
 
 type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
 
@@ -23,20 +27,8 @@ type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
  */
 export function anomalySection(view: RunView): Markup | undefined {
   const { checks } = view.run;
-  const rowsOf = new Map(
-    checks.flatMap((check, c) =>
-      check.anomalies.map((anomaly, a): [Anomaly, readonly number[]] => [
-        anomaly,
-        view.anomalyOperations[c]?.[a] ?? [],
-      ]),
-    ),
-  );
-  const body = (
-    { anomaly, others, times }: Finding,
-    isTold = false,
-  ) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [], isTold)}
-${messagesAround(view, anomaly, rowsOf.get(anomaly) ?? [])}
-${othersOf(others, times - 1)}`;
+  const body = ({ anomaly, others, times }: Finding, isTold = false) => html`${anomalyBody(view, anomaly, isTold)}
+${othersOf(view, others, times - 1)}`;
   const [first, ...later] = harmFirst(view.run);
   if (!first) return undefined;
   const more = later.slice(0, MAX_MORE).map(
@@ -54,18 +46,21 @@ ${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : u
 }
 
 /** The findings that do not count, each with its reason and its story. */
-export function markedSection({ run }: RunView): Markup | undefined {
-  const all = run.checks.flatMap(({ checker, marked = [] }) =>
+export function markedSection(view: RunView): Markup | undefined {
+  const all = view.run.checks.flatMap(({ checker, marked = [] }) =>
     marked.map(
       (
         anomaly,
       ) => html`<details class="more"><summary>${describeMark(anomaly.reason)}: ${anomaly.title} ${kindOf({ checker, anomaly, others: [], times: anomaly.times ?? 1 })}</summary>
-<ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showButton(anomaly)}</details>`,
+<ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showButton(anomalyKey(view, anomaly))}</details>`,
     ),
   );
   if (all.length === 0) return undefined;
-  return html`<section id="marked"><h2>What was excused</h2>${all.slice(0, MAX_MORE)}
-${all.length > MAX_MORE ? html`<p class="muted">run.json lists ${all.length - MAX_MORE} more.</p>` : undefined}</section>`;
+  return foldedSection(
+    { id: 'marked', title: 'Not counted as violations', gist: count(all.length, 'finding') },
+    html`${all.slice(0, MAX_MORE)}
+${all.length > MAX_MORE ? html`<p class="muted">run.json lists ${all.length - MAX_MORE} more.</p>` : undefined}`,
+  );
 }
 
 /** "raft-safety / VoteOnce, 2 times" */
@@ -74,17 +69,11 @@ function kindOf({ checker, anomaly, times }: Finding): Markup {
 }
 
 /** Lists the further anomalies of a kind whose first one is shown in full. */
-function othersOf(others: readonly Anomaly[], times: number): Markup | undefined {
+function othersOf(view: RunView, others: readonly Anomaly[], times: number): Markup | undefined {
   if (others.length === 0) return undefined;
   const listed = others.slice(0, MAX_MORE);
-  return html`<p>The same happened ${count(times, 'more time')}${times > listed.length ? ', first' : ''}:</p>
-<ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showButton(anomaly)}</li>`)}</ul>`;
-}
-
-function showButton(anomaly: Anomaly): Markup | undefined {
-  const atUs = shownAtUs(anomaly);
-  if (atUs === undefined) return undefined;
-  return html`<button type="button" class="small" data-jump="${atUs - CLOSE_US},${atUs}">Show</button>`;
+  return html`<details class="proof"><summary>The same happened ${count(times, 'more time')}${times > listed.length ? ` (the first ${listed.length} are listed)` : ''}</summary>
+<ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showButton(anomalyKey(view, anomaly))}</li>`)}</ul></details>`;
 }
 
 /** The space-time diagram of an anomaly. Undefined if the trace has no messages at its time. */
@@ -93,29 +82,35 @@ function messagesAround(view: RunView, anomaly: Anomaly, rows: readonly number[]
   const exchange = momentUs === undefined ? undefined : closeUp(view.traffic, momentUs);
   if (!exchange) return undefined;
   const { messages } = exchange;
-  return html`<h3>Messages between the nodes</h3>
-${messagesFigure(exchange, view, { calls: clientCalls(view.operations, rows, exchange), colours: messageColours(view.traffic.messages) })}
-<p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs}">Explore the messages on the timeline</button></p>`;
+  const drawings = [
+    { size: WIDE, exchange },
+    { size: NARROW, exchange: closeUp(view.traffic, exchange.momentUs, NARROW_MESSAGES) ?? exchange },
+  ].map((each) => ({ ...each, calls: clientCalls(view.operations, rows, each.exchange) }));
+  return html`<details class="proof"><summary>Messages between the nodes</summary>
+${messagesFigure(drawings, view, messageColours(view.traffic.messages))}
+<p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs}">Explore the messages on the timeline</button></p></details>`;
 }
 
 /** @param isTold whether a section above has told how it came about. The checker's steps are folded then. */
-function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[], isTold: boolean): Markup {
+function anomalyBody(view: RunView, anomaly: Anomaly, isTold: boolean): Markup {
+  const rows = provingRows(view, anomaly);
+  const key = anomalyKey(view, anomaly);
   const span = anomalySpan(view, anomaly, rows);
   const ordered = [...rows].sort((a, b) => a - b);
   // Split the story. Its first steps, one per operation, go above the drawing, and the checker's conclusions go below.
-  const { length } = anomaly.operations;
-  const steps = length > 0 && span ? anomaly.story.slice(0, length) : anomaly.story;
+  const steps = span ? provingSteps(anomaly) : anomaly.story;
   const remarks = anomaly.story.slice(steps.length);
-  const list = html`<ol class="story">${steps.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>`;
+  const list = html`<ol class="story">${steps.map((step, at) => html`<li>${storyStep(step, span && showButton(stepKey(at, key)))}</li>`)}</ol>`;
   const proof = isTold ? html`<details class="proof"><summary>The checker’s steps</summary>${list}</details>` : list;
   return html`${steps.length > 0 ? proof : undefined}
 ${span ? miniTimeline(view, anomaly, span, ordered) : undefined}
-${remarks.length > 0 ? html`<ul class="remarks">${remarks.map((remark) => html`<li>${storyStep(remark)}</li>`)}</ul>` : undefined}
-${span ? html`<p class="mini-actions"><button type="button" data-jump="${Math.round(span.fromUs)},${Math.round(span.toUs)}">Show on the timeline</button></p>` : undefined}`;
+${span ? html`<p class="mini-actions"><button type="button" data-select="${key}">Show on the timeline</button></p>` : undefined}
+${remarks.length > 0 ? html`<details class="proof"><summary>What the checker concluded</summary><ul class="remarks">${remarks.map((remark) => html`<li>${storyStep(remark)}</li>`)}</ul></details>` : undefined}
+${messagesAround(view, anomaly, rows)}`;
 }
 
 /** A step of a story. Lines after the first are quotations, such as a server's log. */
-function storyStep(step: string): Markup {
+function storyStep(step: string, button?: Markup): Markup {
   const [first, ...quoted] = step.split('\n');
-  return html`${first}${quoted.length > 0 ? html`<pre class="quoted">${quoted.join('\n')}</pre>` : undefined}`;
+  return html`${first}${button && html` ${button}`}${quoted.length > 0 ? html`<pre class="quoted">${quoted.join('\n')}</pre>` : undefined}`;
 }

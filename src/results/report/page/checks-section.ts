@@ -1,10 +1,12 @@
 import { grouped } from '../../../core/kernel/count.js';
+import { groupBy } from '../../../core/kernel/maps.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { markOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { spaced } from './spaced.js';
-import { verdictBadge } from './verdict-badge.js';
+import { VERDICT_WORDS, verdictBadge } from './verdict-badge.js';
 
 /** Each checker's verdict, with the figures behind it. */
 export function checksSection({ run }: RunView): Markup {
@@ -17,14 +19,19 @@ export function checksSection({ run }: RunView): Markup {
       .join(' · ')}</div></td>
 </tr>`,
   );
-  return html`<section id="checks"><h2>Checks</h2>
-<p class="lede">The run is invalid if a checker finds a violation. Otherwise, it is unknown if one cannot decide. A warning, or a check that had nothing to judge, does not change the verdict.</p>
+  const marks = [...groupBy(run.checks, markOf)].map(([mark, { length }]) =>
+    verdictBadge(mark, `${length} ${VERDICT_WORDS[mark].toLowerCase()}`),
+  );
+  return foldedSection(
+    { id: 'checks', title: 'Checks', gist: marks, isOpen: run.verdict === 'unknown' },
+    html`<p class="lede">The run is invalid if a checker finds a violation. Otherwise, it is unknown if one cannot decide. A warning, or a check that had nothing to judge, does not change the verdict.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No checker gave a verdict, because the run ended too early.</p>`
     : html`<table class="stack"><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th><th scope="col">Findings</th></tr></thead>
 <tbody>${rows}</tbody></table>`
-}</section>`;
+}`,
+  );
 }
 
 /** "states visited 48,211", "recovery 12.4 ms" */

@@ -13,6 +13,7 @@ const PAGE = {
   line: ['#dcd9d1', '#30343a'],
   faint: ['#efede7', '#22262b'],
   accent: ['#2f5fa3', '#8ab4f0'],
+  selected: ['#e6eefa', '#222f42'],
   /** Background of the timeline while a fault is in force. */
   shade: ['rgba(117, 85, 171, 0.09)', 'rgba(171, 143, 220, 0.13)'],
 } as const satisfies Record<string, Shades>;

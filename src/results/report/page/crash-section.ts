@@ -1,14 +1,13 @@
 import { isFrame, ownFrameIn } from '../../../core/history/stack-frames.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { mainCrashOf } from '../run-view/crash-log.js';
+import { anomalyKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 
-/** The button opens the timeline for this long before and after the crash. */
-const AROUND_US = 500_000;
-
 /** What a node logged as it crashed, with its panic marked and its own innermost frame in bold. */
-export function crashSection({ run, crashLog }: RunView): Markup | undefined {
+export function crashSection(view: RunView): Markup | undefined {
+  const { run, crashLog } = view;
   const anomaly = mainCrashOf(run)?.anomaly;
   if (anomaly === undefined || crashLog === undefined) return undefined;
   const { node, before, reason, after } = crashLog;
@@ -23,6 +22,6 @@ export function crashSection({ run, crashLog }: RunView): Markup | undefined {
 <h2 id="crash-heading">The log of ${node} as it crashed <span class="kind">${showTime(fromUs)}</span></h2>
 <pre class="crash panel" tabindex="0" role="group" aria-label="The log of ${node}">${before.map((line) => html`<span>${line}</span>`)}<mark>${reason}</mark>${after.map((line, at) => (at === frame ? html`<b>${line}</b>` : html`<span>${line}</span>`))}</pre>
 ${remarks.map((remark) => html`<p>${remark}</p>`)}
-<p class="mini-actions"><button type="button" data-jump="${Math.max(0, fromUs - AROUND_US)},${fromUs + AROUND_US}">Show all logs on the timeline</button></p>
+<p class="mini-actions"><button type="button" data-select="${anomalyKey(view, anomaly)}">Show all logs on the timeline</button></p>
 </section>`;
 }

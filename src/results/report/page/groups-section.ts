@@ -1,5 +1,6 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 
 /** The Raft groups of nodes that take part in several. Undefined for other systems. */
@@ -16,10 +17,12 @@ ${shares.map(
     }</td>`,
 )}</tr>`,
   );
-  return html`<section id="groups"><h2>Groups</h2>
-<p class="lede">Each group is a Raft cluster of its own. The table shows its last leader and term, and for each node how many entries it knows to be committed and how many terms it led.</p>
+  return foldedSection(
+    { id: 'groups', title: 'Groups', gist: count(groups.length, 'Raft group') },
+    html`<p class="lede">Each group is a Raft cluster of its own. The table shows its last leader and term, and for each node how many entries it knows to be committed and how many terms it led.</p>
 <table class="stack"><thead><tr><th scope="col">Group</th><th scope="col">Leader</th><th scope="col" class="number">Term</th>${nodes.map(
-    ({ id }) => html`<th scope="col" class="number">${id}</th>`,
-  )}</tr></thead>
-<tbody>${rows}</tbody></table></section>`;
+      ({ id }) => html`<th scope="col" class="number">${id}</th>`,
+    )}</tr></thead>
+<tbody>${rows}</tbody></table>`,
+  );
 }

@@ -3,18 +3,16 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
 import { gaplessScale } from '../messages/gapless-scale.js';
-import { messageColours } from '../messages/message-colours.js';
 import type { ClientCall, Exchange, LocalStep, Message } from '../messages/messages.js';
 import type { RunView } from '../run-view/run-view.js';
 import type { ColourName } from './colours.js';
+import { clip, type FigureSize, LETTER, rowName, spacedMarks } from './figure-layout.js';
 import { html, type Markup } from './markup.js';
 
-const WIDTH = 1120;
-const GUTTER = 104;
-const RIGHT = 20;
-const MARGIN = 24;
+const RIGHT = 12;
+const MARGIN = 16;
 /** The minimum distance between two time labels above the drawing. */
-const MARK_ROOM = 120;
+const MARK_ROOM = 50;
 const TOP = 44;
 const ROW = 58;
 const CLIENT_ROW = 36;
@@ -23,19 +21,29 @@ const MAX_STEPS = 8;
 /** Where the arrow of a lost message ends, as a share of its full length. */
 const LOST_AT = 0.62;
 
-export interface FigureExtras {
-  /** Operations to draw on lines of their clients, below the nodes. */
-  readonly calls?: readonly ClientCall[];
-  /** Colours by message type. Pass them so that all figures of a page use the same ones. */
-  readonly colours?: ReadonlyMap<string, ColourName>;
+interface Drawing {
+  readonly size: FigureSize;
+  readonly exchange: Exchange;
+  /** Operations to draw below the nodes. Each has a row of its own, so that their labels cannot overlap. */
+  readonly calls: readonly ClientCall[];
 }
 
+type Cluster = Pick<RunView, 'nodes' | 'faults'>;
+type Colours = ReadonlyMap<string, ColourName>;
+
 /** The messages around an anomaly: nodes and clients are lines, time runs to the right, and each arrow is a message. */
-export function messagesFigure(
-  { momentUs, messages, steps }: Exchange,
-  { nodes, faults }: Pick<RunView, 'nodes' | 'faults'>,
-  { calls = [], colours = messageColours(messages) }: FigureExtras = {},
-): Markup {
+export function messagesFigure(drawings: readonly Drawing[], cluster: Cluster, colours: Colours): Markup {
+  const drawn = drawings.map((each) => draw(each, cluster, colours));
+  return html`<figure class="mini panel">${drawn.map(({ svg }) => svg)}
+<figcaption>${drawn[0]?.legend}<br>The dashed line marks the anomaly. Idle time is compressed. A cross is a lost message, and a dot is a protocol step. A dotted arrow is a client’s request or its answer. A node’s line is shaded while the node was killed, paused or without power. Point at an arrow or a dot to see its content.</figcaption></figure>`;
+}
+
+function draw(
+  { size, exchange, calls }: Drawing,
+  { nodes, faults }: Cluster,
+  colours: Colours,
+): Record<'svg' | 'legend', Markup> {
+  const { momentUs, messages, steps } = exchange;
   const times = [
     momentUs,
     ...messages.flatMap(({ sentUs, receivedUs = sentUs }) => [sentUs, receivedUs]),
@@ -45,13 +53,13 @@ export function messagesFigure(
   const isShown = (timeUs: number) => timeUs >= fromUs && timeUs <= toUs;
   times.push(...calls.flatMap(({ invokeUs, endUs }) => [invokeUs, endUs]).filter(isShown));
   const place = gaplessScale(times);
-  const x = (timeUs: number) => Math.round(GUTTER + MARGIN + place(timeUs) * (WIDTH - GUTTER - 2 * MARGIN - RIGHT));
+  const x = (timeUs: number) =>
+    Math.round(size.gutter + MARGIN + place(timeUs) * (size.width - size.gutter - 2 * MARGIN - RIGHT));
   const rows = new Map(nodes.map(({ id }, index) => [id, TOP + index * ROW]));
   const lastNodeY = TOP + (nodes.length - 1) * ROW;
-  const clients = [...new Set(calls.map(({ client }) => client))];
-  for (const [index, client] of clients.entries()) rows.set(client, lastNodeY + ROW + index * CLIENT_ROW);
+  const callY = (index: number) => lastNodeY + ROW + index * CLIENT_ROW;
   const y = (node: string) => rows.get(node) ?? TOP;
-  const height = Math.max(...rows.values()) + 30;
+  const height = (calls.length > 0 ? callY(calls.length - 1) : lastNodeY) + 30;
 
   const types = [...new Set(messages.map(({ type }) => type))];
   const colourOf = (type: string) => colours.get(type) ?? 'ink';
@@ -66,15 +74,14 @@ export function messagesFigure(
         const width = x(Math.min(fault.toUs, toUs)) - from;
         return html`<rect x="${from}" y="${y(id) - 8}" width="${width}" height="16" fill="var(--process)" fill-opacity="0.3"><title>${fault.kind} ${fault.description}</title></rect>`;
       });
-    return html`<text x="${GUTTER - 12}" y="${y(id) + 4}" text-anchor="end" font-size="12.5" fill="var(--ink)">${id}</text>
-<line x1="${GUTTER}" x2="${WIDTH - RIGHT}" y1="${y(id)}" y2="${y(id)}" stroke="var(--muted)" stroke-width="1.2"/>${bars}`;
+    return html`${rowLine(id, y(id), size)}${bars}`;
   });
   const cuts = faults.filter((fault) => fault.kind === 'cut' && fault.fromUs < toUs && fault.toUs > fromUs);
   const shades = cuts.map(
     (cut) =>
       html`<rect x="${x(cut.fromUs)}" y="${TOP - 16}" width="${x(cut.toUs) - x(cut.fromUs)}" height="${lastNodeY - TOP + 32}" fill="var(--cut)" fill-opacity="0.13"><title>cut ${cut.description}</title></rect>`,
   );
-  const grid = marksOf(times, x).map(
+  const grid = spacedMarks(times, { x, label: (mark) => formatTime(mark, 1000), room: MARK_ROOM }, size).map(
     (mark) =>
       html`<line x1="${x(mark)}" x2="${x(mark)}" y1="22" y2="${height - 4}" stroke="var(--line)"/><text x="${x(mark)}" y="15" font-size="11.5" text-anchor="middle" fill="var(--muted)">${formatTime(mark, 1000)}</text>`,
   );
@@ -99,13 +106,20 @@ export function messagesFigure(
     (type) => html`<span class="nowrap"><span style="color: var(--${colourOf(type)})">▬</span> ${type}</span> `,
   );
   const lost = messages.filter(({ receivedUs }) => receivedUs === undefined).length;
-  return html`<figure class="mini panel"><div class="scroll" tabindex="0" role="group" aria-label="Messages between the nodes"><svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${messages.length} messages in ${formatDuration(toUs - fromUs)}, of which ${lost} did not arrive">
-${shades}${grid}${lines}${calls.map((call) => clientCall(call, { x, rows, isShown }))}${arrows}${dots}
-<line x1="${x(momentUs)}" x2="${x(momentUs)}" y1="22" y2="${height - 4}" stroke="var(--anomaly)" stroke-width="2" stroke-dasharray="5 3"><title>${formatTime(momentUs, 1)}</title></line></svg></div>
-<figcaption>${keys}${cuts.map(({ description }) => html`<span><span style="color: var(--cut)">▒</span> cut ${description}</span> `)}<br>The last messages before the anomaly, which the dashed line marks, and the first after it. Pauses are shortened. A cross: the message did not arrive. A dot: a step of the node. A shaded line: the node was killed, paused or without power.${calls.some(({ node }) => rows.has(node)) ? ' A dotted arrow: a request or its answer, at the client’s time.' : ''} Point at one to read it.</figcaption></figure>`;
+  const svg = html`<svg class="${size.name}" viewBox="0 0 ${size.width} ${height}" role="img" aria-label="${messages.length} messages in ${formatDuration(toUs - fromUs)}, of which ${lost} did not arrive">
+${shades}${grid}${lines}${calls.map((call, index) => clientCall(call, callY(index), { x, rows, isShown, size }))}${arrows}${dots}
+<line x1="${x(momentUs)}" x2="${x(momentUs)}" y1="22" y2="${height - 4}" stroke="var(--anomaly)" stroke-width="2" stroke-dasharray="5 3"><title>${formatTime(momentUs, 1)}</title></line></svg>`;
+  const legend = html`${keys}${cuts.map(({ description }) => html`<span><span style="color: var(--cut)">▒</span> cut ${description}</span> `)}`;
+  return { svg, legend };
+}
+
+function rowLine(name: string, y: number, size: FigureSize): Markup {
+  return html`<text x="${size.gutter - 8}" y="${y + 4}" text-anchor="end" font-size="12" fill="var(--ink)">${rowName(name, size)}</text>
+<line x1="${size.gutter}" x2="${size.width - RIGHT}" y1="${y}" y2="${y}" stroke="var(--muted)" stroke-width="1.2"/>`;
 }
 
 interface Layout {
+  readonly size: FigureSize;
   x(timeUs: number): number;
   readonly rows: ReadonlyMap<string, number>;
   isShown(timeUs: number): boolean;
@@ -117,29 +131,22 @@ interface Layout {
  */
 function clientCall(
   { client, node, invokeUs, endUs, isAnswered, text, proves }: ClientCall,
-  { x, rows, isShown }: Layout,
+  y: number,
+  { x, rows, isShown, size }: Layout,
 ): Markup {
-  const [y = TOP, nodeY] = [rows.get(client), rows.get(node)];
+  const nodeY = rows.get(node);
   const arrow = (timeUs: number, fromY: number | undefined, toY: number | undefined) => {
     if (fromY === undefined || toY === undefined || !isShown(timeUs)) return undefined;
     const at = x(timeUs);
     return html`<path d="M${at} ${fromY}V${toY}" stroke-width="1.4" stroke-dasharray="2 3"/>${head({ x: at, y: fromY }, { x: at, y: toY })}`;
   };
   const colour = proves ? 'anomaly' : 'muted';
-  const isLeft = x(invokeUs) < WIDTH / 2;
-  return html`<g stroke="var(--${colour})" fill="var(--${colour})"><title>${formatTime(invokeUs, 1)} to ${formatTime(endUs, 1)}: ${client} ${text}</title>
+  const label = clip(text, 32 * LETTER);
+  // The label ends with the bar, because the arrows of later operations cross this row further right.
+  const labelX = Math.round(Math.max(size.gutter, x(endUs) - 4 - label.length * LETTER));
+  return html`${rowLine(client, y, size)}<g stroke="var(--${colour})" fill="var(--${colour})"><title>${formatTime(invokeUs, 1)} to ${formatTime(endUs, 1)}: ${client} ${text}</title>
 <rect x="${x(invokeUs)}" y="${y - 3}" width="${Math.max(2, x(endUs) - x(invokeUs))}" height="6"/>${arrow(invokeUs, y, nodeY)}${isAnswered ? arrow(endUs, nodeY, y) : undefined}
-<text x="${isLeft ? x(invokeUs) + 4 : x(endUs) - 5}" y="${y + 18}" text-anchor="${isLeft ? 'start' : 'end'}" font-size="12" stroke="none" fill="var(--ink)">${text.length > 32 ? `${text.slice(0, 31)}…` : text}</text></g>`;
-}
-
-/** Picks the event times to label above the drawing, far enough apart for their labels. */
-function marksOf(times: readonly number[], x: (timeUs: number) => number): number[] {
-  const marks: number[] = [];
-  for (const timeUs of [...times].sort((left, right) => left - right)) {
-    const last = marks.at(-1);
-    if (last === undefined || x(timeUs) - x(last) >= MARK_ROOM) marks.push(timeUs);
-  }
-  return marks;
+<text x="${labelX}" y="${y + 18}" font-size="12" font-family="var(--mono)" stroke="none" fill="var(--ink)">${label}</text></g>`;
 }
 
 interface Point {

@@ -1,44 +1,44 @@
 import { formatDuration } from '../../../core/kernel/units.js';
 import { stateText } from '../../words/describe-node.js';
-import type { OutcomeName } from '../../words/describe-operation.js';
-import { OUTCOMES, operationText } from '../../words/describe-operation.js';
 import { describePeriod } from '../../words/describe-traitors.js';
 import { formatTime, ticks } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
 import { type AnomalyTimes, anomalyMoments, type Span } from '../run-view/anomaly-span.js';
+import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { RunView } from '../run-view/run-view.js';
 import { FAINT, type Strip, stripRows } from '../traitor-strips.js';
 import { labelColour } from './colours.js';
+import { clip, type FigureSize, LETTER, labelStart, NARROW, rowName, spacedMarks, WIDE } from './figure-layout.js';
 import { html, Markup } from './markup.js';
 import { statesStrip } from './states-strip.js';
 
-const WIDTH = 1120;
-const GUTTER = 104;
 const RIGHT = 14;
 const OPERATION_ROW = 28;
 const BAND_ROW = 20;
 const STRIP_ROW = 16;
 const MAX_OPERATIONS = 24;
 const MAX_FAULTS = 6;
-/** The average width of a letter, used to decide on which side of its bar a label fits. */
-const LETTER = 6.3;
+
+type Anomaly = AnomalyTimes & Pick<RunView['run']['checks'][number]['anomalies'][number], 'nodes' | 'states'>;
 
 /** The operations that prove an anomaly, the faults in force and the nodes' roles at that time, as an SVG drawing. */
-export function miniTimeline(
-  view: RunView,
-  anomaly: AnomalyTimes & Pick<RunView['run']['checks'][number]['anomalies'][number], 'nodes' | 'states'>,
-  span: Span,
-  rows: readonly number[],
-): Markup {
+export function miniTimeline(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number[]): Markup {
+  const left = rows.length - MAX_OPERATIONS;
+  return html`<figure class="mini panel">${[WIDE, NARROW].map((size) => draw(view, anomaly, span, rows, size))}
+${anomaly.states && statesStrip(anomaly.states)}
+<figcaption>${caption(view, rows)}${left > 0 ? ` run.json lists ${left} more operations.` : ''}</figcaption></figure>`;
+}
+
+function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number[], size: FigureSize): Markup {
   const scale = (timeUs: number) =>
-    GUTTER + ((timeUs - span.fromUs) / (span.toUs - span.fromUs)) * (WIDTH - GUTTER - RIGHT);
-  const clamp = (timeUs: number) => Math.min(WIDTH - RIGHT, Math.max(GUTTER, scale(timeUs)));
+    size.gutter + ((timeUs - span.fromUs) / (span.toUs - span.fromUs)) * (size.width - size.gutter - RIGHT);
+  const clamp = (timeUs: number) => Math.min(size.width - RIGHT, Math.max(size.gutter, scale(timeUs)));
   const bar = (from: number, to: number, least: number) => ({
     x: clamp(from),
     width: Math.max(least, clamp(to) - clamp(from)),
   });
 
-  const marks = ticks(span.fromUs, span.toUs, 8);
+  const marks = ticks(span.fromUs, span.toUs, size === WIDE ? 8 : 4);
   const step = (marks[1] ?? span.toUs) - (marks[0] ?? span.fromUs);
   const faults = view.faults
     .filter(({ fromUs, toUs }) => fromUs < span.toUs && toUs > span.fromUs)
@@ -50,11 +50,12 @@ export function miniTimeline(
     const { x, width } = bar(fault.fromUs, fault.toUs, 2);
     const top = y;
     y += BAND_ROW;
+    const label = clip(`${fault.kind} ${fault.description}`, size.width - size.gutter - RIGHT);
     return html`<g><title>${fault.nemesis}: ${fault.kind} ${fault.description}, ${formatTime(fault.fromUs, 1000)} to ${formatTime(fault.toUs, 1000)}. ${fault.inject.detail}</title>
 <rect x="${x}" y="${top + 2}" width="${width}" height="15" rx="2" fill="var(--${faultColour(fault.kind)})" fill-opacity="0.22"/>
-<text x="${x + 6}" y="${top + 13.5}" font-size="11.5" fill="var(--ink)">${clip(`${fault.kind} ${fault.description}`, (WIDTH - x) / LETTER)}</text></g>`;
+<text x="${labelStart(label, x + 6, size)}" y="${top + 13.5}" font-size="11.5" fill="var(--ink)">${label}</text></g>`;
   });
-  const faultsLabel = faults.length > 0 ? gutterLabel('faults', 44) : undefined;
+  const faultsLabel = faults.length > 0 ? gutterLabel(size, 'faults', 44) : undefined;
   y += faults.length > 0 ? 6 : 0;
 
   const nodeBands = view.nodes.map((node) => {
@@ -74,19 +75,19 @@ export function miniTimeline(
       const rowTop = y;
       y += STRIP_ROW;
       const bars = inSight.map((strip) => stripBar(strip, bar(strip.fromUs, strip.toUs ?? view.endUs, 2), rowTop));
-      return name === undefined ? bars : [gutterLabel(name, rowTop + 11), ...bars];
+      return name === undefined ? bars : [gutterLabel(size, name, rowTop + 11), ...bars];
     });
-    return html`${gutterLabel(node.id, top + 14, anomaly.nodes?.includes(node.id))}${bands}${strips}`;
+    return html`${gutterLabel(size, node.id, top + 14, anomaly.nodes?.includes(node.id))}${bands}${strips}`;
   });
   y += view.nodes.length > 0 ? 10 : 0;
 
   const operationBars = shown.map((row) => {
     const top = y;
     y += OPERATION_ROW;
-    return operationBar(view, row, top, bar);
+    return operationBar(view, row, top, size, bar);
   });
   const height = y + 8;
-  const grid = marks.map(
+  const grid = spacedMarks(marks, { x: scale, label: (mark) => formatTime(mark, step) }, size).map(
     (mark) =>
       html`<line x1="${scale(mark)}" x2="${scale(mark)}" y1="22" y2="${height - 4}" stroke="var(--line)"/><text x="${scale(mark)}" y="15" font-size="11.5" text-anchor="middle" fill="var(--muted)">${formatTime(mark, step)}</text>`,
   );
@@ -94,11 +95,8 @@ export function miniTimeline(
     (timeUs) =>
       html`<line x1="${clamp(timeUs)}" x2="${clamp(timeUs)}" y1="22" y2="${height - 4}" stroke="var(--anomaly)" stroke-width="2" stroke-dasharray="5 3"><title>${formatTime(timeUs, 1)}</title></line>`,
   );
-  const left = rows.length - shown.length;
-  return html`<figure class="mini panel"><div class="scroll" tabindex="0" role="group" aria-label="The anomaly, drawn over time"><svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${describe(view, shown, span)}">
-${grid}${faultsLabel}${faultBars}${nodeBands}${operationBars}${moments}</svg></div>
-${anomaly.states && statesStrip(anomaly.states)}
-<figcaption>${caption(rows.length, formatDuration(span.toUs - span.fromUs))}${left > 0 ? ` run.json lists ${left} more operations.` : ''}</figcaption></figure>`;
+  return html`<svg class="${size.name}" viewBox="0 0 ${size.width} ${height}" role="img" aria-label="${describe(view, shown, span)}">
+${grid}${faultsLabel}${faultBars}${nodeBands}${operationBars}${moments}</svg>`;
 }
 
 function stripBar(strip: Strip, { x, width }: { x: number; width: number }, top: number): Markup {
@@ -112,64 +110,50 @@ function operationBar(
   view: RunView,
   row: number,
   top: number,
+  size: FigureSize,
   bar: (from: number, to: number, least: number) => { x: number; width: number },
 ): Markup {
   const { operations } = view;
-  const outcome = OUTCOMES[operations.outcome[row] ?? 0] as OutcomeName;
+  const outcome = outcomeOf(operations, row);
   const fromUs = operations.invokeUs[row] ?? 0;
   const toUs = operations.endUs[row] ?? fromUs;
   const { x, width } = bar(fromUs, toUs, 4);
-  const text = wordsOf(view, row);
+  const text = textOf(view.operations, row);
   const node = operations.words[operations.node[row] ?? 0] ?? '';
-  const label = clip(node === '' ? text : `${text} (${node})`, 96);
+  const label = clip(node === '' ? text : `${text} (${node})`, size.width - size.gutter - RIGHT);
   const room = label.length * LETTER + 16;
   const open = outcome === 'info' || outcome === 'pending';
-  const end = open ? WIDTH - RIGHT : x + width;
+  const end = open ? size.width - RIGHT : x + width;
   const place =
-    !open && WIDTH - RIGHT - end > room
+    !open && size.width - RIGHT - end > room
       ? { x: end + 7, anchor: 'start' }
-      : x - GUTTER > room
+      : x - size.gutter > room
         ? { x: x - 7, anchor: 'end' }
-        : { x: x + 8, anchor: 'start' };
-  const inside = place.x > x && place.x < end;
+        : { x: labelStart(label, x, size), anchor: 'start', isAbove: true };
+  const middle = top + (place.isAbove ? 22.5 : 13);
   return html`<g><title>process ${operations.process[row]}: ${text}. ${formatTime(fromUs, 1)}, ${formatDuration(toUs - fromUs)}</title>
-${gutterLabel(`process ${operations.process[row]}`, top + 17)}
-${open ? html`<line x1="${x}" x2="${WIDTH - RIGHT}" y1="${top + 13}" y2="${top + 13}" stroke="var(--info)" stroke-width="3" stroke-dasharray="2 5"/>` : undefined}
-<rect x="${x}" y="${top + (inside ? 19 : 6)}" width="${width}" height="${inside ? 7 : 14}" rx="2" fill="var(--${outcome})"/>
-<text x="${place.x}" y="${top + (inside ? 14 : 17.5)}" text-anchor="${place.anchor}" font-size="12.5" font-family="var(--mono)" fill="var(--ink)" paint-order="stroke" stroke="var(--panel)" stroke-width="3">${label}</text></g>`;
+${gutterLabel(size, `process ${operations.process[row]}`, top + 17)}
+${open ? html`<line x1="${x}" x2="${size.width - RIGHT}" y1="${middle}" y2="${middle}" stroke="var(--info)" stroke-width="3" stroke-dasharray="2 5"/>` : undefined}
+<rect x="${x}" y="${top + (place.isAbove ? 19 : 6)}" width="${width}" height="${place.isAbove ? 7 : 14}" rx="2" fill="var(--${outcome})"/>
+<text x="${place.x}" y="${top + (place.isAbove ? 14 : 17.5)}" text-anchor="${place.anchor}" font-size="12" font-family="var(--mono)" fill="var(--ink)" paint-order="stroke" stroke="var(--panel)" stroke-width="3">${label}</text></g>`;
 }
 
-function gutterLabel(text: string, y: number, emphasized = false): Markup {
+function gutterLabel(size: FigureSize, text: string, y: number, emphasized = false): Markup {
   const style = emphasized ? new Markup('font-weight="700" fill="var(--anomaly)"') : new Markup('fill="var(--muted)"');
-  return html`<text x="${GUTTER - 12}" y="${y}" text-anchor="end" font-size="12" ${style}>${text}</text>`;
-}
-
-function wordsOf({ operations }: RunView, row: number): string {
-  const word = (column: readonly number[]) => operations.words[column[row] ?? 0] ?? '';
-  return operationText({
-    f: word(operations.f),
-    key: word(operations.key),
-    argument: operations.argument[row] ?? '',
-    result: operations.result[row] ?? '',
-    outcome: OUTCOMES[operations.outcome[row] ?? 0] as OutcomeName,
-  });
+  return html`<text x="${size.gutter - 8}" y="${y}" text-anchor="end" font-size="12" ${style}>${rowName(text, size)}</text>`;
 }
 
 function describe(view: RunView, rows: readonly number[], span: Span): string {
   const operations = rows.map(
     (row) =>
-      `process ${view.operations.process[row]} at ${formatTime(view.operations.invokeUs[row] ?? 0, 1)}: ${wordsOf(view, row)}`,
+      `process ${view.operations.process[row]} at ${formatTime(view.operations.invokeUs[row] ?? 0, 1)}: ${textOf(view.operations, row)}`,
   );
   return `From ${formatTime(span.fromUs, 1000)} to ${formatTime(span.toUs, 1000)}. ${operations.join('. ')}`;
 }
 
-function caption(count: number, length: string): string {
-  if (count === 0)
-    return `The nodes’ roles at that time. The dashed line marks the anomaly. The drawing covers ${length}.`;
-  const what = count === 1 ? 'The operation that proves' : `The ${count} operations that prove`;
-  return `${what} the anomaly, with the faults in force and the nodes’ roles. The drawing covers ${length}. A bar begins with the request and ends with the answer. A dashed line after it means: the operation may take effect later, or never.`;
-}
-
-function clip(text: string, letters: number): string {
-  return text.length <= letters ? text : `${text.slice(0, Math.max(1, Math.floor(letters) - 1))}…`;
+function caption({ operations }: RunView, rows: readonly number[]): string {
+  if (rows.length === 0) return 'The nodes’ roles around the anomaly. The dashed line marks the anomaly.';
+  const what = rows.length === 1 ? 'The operation that proves' : `The ${rows.length} operations that prove`;
+  const isOpen = rows.some((row) => ['info', 'pending'].includes(outcomeOf(operations, row)));
+  return `${what} the anomaly, with the active faults and the nodes’ roles. Each bar runs from the request to the answer.${isOpen ? ' A dashed line means that the operation may take effect later, or never.' : ''}`;
 }

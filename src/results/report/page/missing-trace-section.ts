@@ -1,6 +1,7 @@
 import { traitsByName } from '../../../core/contracts/traits.js';
 import { grouped } from '../../../core/kernel/count.js';
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 
 /** If the nodes' trace was deleted: what the page lacks because of that, and how to get the trace back. */
@@ -10,6 +11,8 @@ export function missingTraceSection({ run, traceMissing }: RunView): Markup | un
   const wayOut = traitsByName(options.backend).replayable
     ? html`<code>npx --no assay replay ${id}</code> repeats the run from its seed, and writes the trace and a full report.`
     : html`A run in real time cannot be repeated exactly. This command starts a similar one: <code>${replay}</code>`;
-  return html`<section id="missing-trace"><h2>Without the trace</h2>
-<p class="lede">The nodes recorded ${grouped(counts.traceEvents)} events, and the checkers judged them. Their file is gone: a certification deletes it after a run in the simulator, unless the run is the first with its violation. So this page takes the nodes’ roles from their answers to status requests, and has no phases of batches and no view changes, if the protocol has any. ${wayOut}</p></section>`;
+  return foldedSection(
+    { id: 'missing-trace', title: 'Without the trace', gist: 'the trace file of this run was deleted' },
+    html`<p class="lede">The nodes recorded ${grouped(counts.traceEvents)} events, and the checkers judged them. Their file is gone: a certification deletes it after a run in the simulator, unless the run is the first with its violation. So this page takes the nodes’ roles from their answers to status requests, and has no phases of batches and no view changes, if the protocol has any. ${wayOut}</p>`,
+  );
 }

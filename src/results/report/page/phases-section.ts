@@ -10,6 +10,7 @@ import {
   type ViewChange,
 } from '../phases/view.js';
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { beganWords, nodeName } from './views-section.js';
 
@@ -28,15 +29,16 @@ export function phasesSection({ batchPhases: phases }: RunView): Markup | undefi
     phases.stretches.findIndex(({ urgent }) => urgent),
   );
   const stretches = phases.stretches.map((stretch, index) => stretchTable(phases, stretch, index, index === open));
-  return html`<section id="phases"><h2>Phases of batches</h2>
-<p class="lede">How far each replica got with each sequence number, and how long after the first replica accepted it. ${
-    shown < phases.highest
-      ? `The tables show ${grouped(shown)} of ${grouped(phases.highest)} sequence numbers: those around notable events.`
-      : 'The tables show all sequence numbers.'
-  }</p>
+  return foldedSection(
+    { id: 'phases', title: 'Phases of batches', gist: count(phases.highest, 'sequence number') },
+    html`<p class="lede">How far each replica got with each sequence number, and how long after the first replica accepted it. ${
+      shown < phases.highest
+        ? `The tables show ${grouped(shown)} of ${grouped(phases.highest)} sequence numbers: those around notable events.`
+        : 'The tables show all sequence numbers.'
+    }</p>
 ${legend(phases)}
-${stretches}
-</section>`;
+${stretches}`,
+  );
 }
 
 function legend({ turnedUs }: PhasesView): Markup {

@@ -1,4 +1,5 @@
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { reachTables } from './reach-tables.js';
 
@@ -6,7 +7,13 @@ import { reachTables } from './reach-tables.js';
 export function reachSection({ run }: RunView): Markup | undefined {
   const reached = run.checks.flatMap(({ coverage }) => coverage ?? []);
   if (reached.length === 0) return undefined;
-  return html`<section id="reach"><h2>What the run reached</h2>
-<p class="lede">Actions of the specification, outcomes of its guards and states of the cluster, counted in the nodes’ traces. One run seldom reaches all of them; a campaign should.</p>
-${reachTables(reached, { open: false })}</section>`;
+  return foldedSection(
+    {
+      id: 'reach',
+      title: 'What the run reached',
+      gist: `${reached.filter(({ times }) => times > 0).length} of ${reached.length} coverage points`,
+    },
+    html`<p class="lede">Actions of the specification, outcomes of its guards and states of the cluster, counted in the nodes’ traces. One run seldom reaches all of them; a campaign should.</p>
+${reachTables(reached, { open: false })}`,
+  );
 }

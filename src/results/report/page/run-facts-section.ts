@@ -2,6 +2,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import { faultSources, withOptions } from '../../words/describe-run.js';
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { spaced } from './spaced.js';
 
@@ -31,9 +32,10 @@ export function runFactsSection({ run }: RunView): Markup {
     ['Hash of all events', run.streamHash],
     ...Object.entries(run.facts).map(([name, fact]): [string, string] => [capitalized(spaced(name)), fact]),
   ];
-  return html`<section id="facts"><h2>About this run</h2>
-<p class="lede">Options, seed and versions: what it takes to repeat the run.</p>
-<dl class="facts">${facts.map(([name, fact]) => (fact === undefined ? undefined : html`<dt>${name}</dt><dd>${fact}</dd>`))}</dl></section>`;
+  return foldedSection(
+    { id: 'facts', title: 'About this run', gist: 'options, seed and versions' },
+    html`<dl class="facts">${facts.map(([name, fact]) => (fact === undefined ? undefined : html`<dt>${name}</dt><dd>${fact}</dd>`))}</dl>`,
+  );
 }
 
 function durationOf(milliseconds: number): string {

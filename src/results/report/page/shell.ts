@@ -10,6 +10,8 @@ import { STYLE } from './style.js';
 export function renderPage(page: {
   title: string;
   body: Fragment;
+  /** Rules to add to the common style sheet. */
+  style?: string;
   data?: object;
   script?: string;
   /** Whether the script may send requests to the page's own server. */
@@ -32,7 +34,7 @@ export function renderPage(page: {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${page.title}</title>
 <link rel="icon" href="data:,">
-<style>${new Markup(STYLE)}</style>
+<style>${new Markup(STYLE + (page.style ?? ''))}</style>
 </head>
 <body>
 ${page.isVerbatim ? page.body : withCodeSpans(page.body)}

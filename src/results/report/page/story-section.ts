@@ -1,10 +1,10 @@
-import { traitsByName } from '../../../core/contracts/traits.js';
-import type { RunRecord } from '../../store/run-record.js';
 import { titleInStory } from '../../story/storyteller.js';
 import { harmFirst } from '../../verdict/findings.js';
-import { withoutFetching } from '../../words/stored-command.js';
+import { debugCommand } from '../debug-command.js';
+import { stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
+import { showButton } from './show-button.js';
 
 /** What led to the violation, from the start of the cluster on. Undefined unless the run has a story. */
 export function storySection({ run }: RunView): Markup | undefined {
@@ -19,22 +19,13 @@ export function storySection({ run }: RunView): Markup | undefined {
     const copy = command
       ? html`<button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button>`
       : undefined;
-    if (at !== headlined || !title) return html`<li><p>${step}</p>${copy}</li>`;
+    if (at !== headlined || !title) return html`<li><p>${step} ${showButton(stepKey(at))}</p>${copy}</li>`;
     // The headline has told this step, so it only adds what is new.
     const [before, ...after] = step.split(title);
-    return html`<li class="failure"><p>${before}<a href="#top" title="${title}">the failure in the headline</a>${after.join(title)}</p>${copy}</li>`;
+    return html`<li class="failure"><p>${before}<a href="#top" title="${title}">the failure in the headline</a>${after.join(title)} ${showButton(stepKey(at))}</p>${copy}</li>`;
   });
   return html`<section id="story" aria-labelledby="story-heading">
 <h2 id="story-heading">How it happened</h2>
 <ol class="story steps">${steps}</ol>
-${debug ? html`<p class="muted">To stop a replay at a step and look inside the nodes: <code class="pick">${debug} --at step:${story.length}</code></p>` : undefined}
 </section>`;
-}
-
-/** `assay debug` for the run's folder. Undefined unless a replay takes the same course. */
-export function debugCommand({ options, reproduced, replay }: RunRecord): string | undefined {
-  const [, folder, quote] = /^npx --no assay replay (.+)[/\\]schedule\.json('?)$/.exec(withoutFetching(replay)) ?? [];
-  return traitsByName(options.backend).replayable && reproduced !== false && folder
-    ? `npx --no assay debug ${folder}${quote}`
-    : undefined;
 }

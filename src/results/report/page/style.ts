@@ -70,14 +70,14 @@ button:hover { background: var(--faint); }
 section { padding: 30px 0 6px; }
 section + section { border-top: 1px solid var(--line); margin-top: 26px; }
 .kind { font: 600 12px/1 var(--mono); color: var(--muted); margin-left: 8px; white-space: nowrap; }
-.story { margin: 0 0 18px; padding-left: 0; list-style: none; counter-reset: step; max-width: 82ch; }
+.story { margin: 0 0 18px; padding-left: 0; list-style: none; counter-reset: step; max-width: 100ch; }
 .story li { counter-increment: step; position: relative; padding: 4px 0 4px 36px; overflow-wrap: anywhere; }
 .story li::before { content: counter(step); position: absolute; left: 0; top: 5px; width: 22px; height: 22px; border-radius: 50%; background: var(--invalid-tint); color: var(--invalid); font: 600 12px/22px var(--sans); text-align: center; }
 .steps { max-width: none; margin-bottom: 10px; }
 .steps li { display: flex; gap: 16px; align-items: start; justify-content: space-between; }
 .steps li:hover { background: var(--faint); }
 .steps p { margin: 0; max-width: 100ch; }
-.steps button { flex: none; width: 13em; border-color: transparent; background: none; color: var(--accent); }
+.steps [data-copy] { flex: none; width: 13em; border-color: transparent; background: none; color: var(--accent); }
 .story .failure a { color: var(--invalid); font-weight: 600; }
 .story .failure::before { background: var(--invalid); color: var(--paper); }
 .proof > summary { cursor: pointer; margin: 0 0 10px; color: var(--muted); font-size: 13.5px; }
@@ -91,7 +91,7 @@ mark { background: var(--invalid-tint); color: var(--invalid); font-weight: 600;
 .panel { background: var(--panel); border: 1px solid var(--line); border-radius: 8px; }
 .scroll { overflow-x: auto; }
 .mini { margin: 0 0 14px; }
-.mini svg { display: block; width: 100%; min-width: 780px; height: auto; font-family: var(--sans); }
+.mini svg { display: block; width: 100%; height: auto; font-family: var(--sans); }
 .mini figcaption { padding: 0 14px 12px; color: var(--muted); font-size: 13px; }
 .states { padding: 2px 14px 14px; font-size: 13px; }
 .states p { margin: 0 0 8px; color: var(--muted); }
@@ -119,33 +119,6 @@ details.more > summary { cursor: pointer; padding: 4px 0; overflow-wrap: anywher
 .toolbar .group button:first-child { border-radius: 6px 0 0 6px; margin-left: 0; }
 .toolbar .group button:last-child { border-radius: 0 6px 6px 0; }
 .toolbar label { display: inline-flex; gap: 6px; align-items: center; font-size: 13px; color: var(--muted); }
-.desk { display: grid; grid-template-columns: minmax(0, 1fr); gap: 10px; margin: 0 0 8px; }
-.logs { display: flex; flex-direction: column; max-height: 420px; font-size: 12.5px; overflow: hidden; }
-.logs .toolbar { margin: 10px 12px 6px; flex-wrap: nowrap; font-size: 15px; }
-.logs input { flex: 1; min-width: 0; }
-.logs p { margin: 0 12px 8px; }
-.logs ol { position: relative; margin: 0; padding: 0; list-style: none; overflow-y: auto; outline-offset: -2px; }
-.logs li { padding: 2px 12px 6px; border-top: 1px solid var(--line); color: var(--muted); }
-.logs li.visible { color: var(--ink); box-shadow: inset 3px 0 0 var(--accent); }
-.logs li button { min-height: 24px; margin-right: 10px; padding: 0; border: 0; color: var(--accent); text-decoration: underline; }
-.logs code { display: block; font-size: 11.5px; white-space: pre-wrap; overflow-wrap: anywhere; }
-@media screen and (min-width: 1100px) {
-  .beside { grid-template-columns: minmax(0, 1fr) 360px; }
-  .beside .logs { contain: size; max-height: none; }
-}
-.instrument { position: relative; overflow: hidden; }
-.instrument canvas { display: block; width: 100%; touch-action: pan-y; cursor: crosshair; }
-.instrument canvas.overview { border-bottom: 1px solid var(--line); cursor: ew-resize; touch-action: none; }
-.legend { display: flex; flex-wrap: wrap; gap: 4px 18px; padding: 9px 14px; border-top: 1px solid var(--line); font-size: 12.5px; color: var(--muted); }
-.legend span { display: inline-flex; align-items: center; gap: 6px; }
-.legend svg { width: 16px; height: 10px; flex: none; }
-.tip { position: absolute; z-index: 3; pointer-events: none; max-width: min(420px, 90%); background: var(--ink); color: var(--paper); border-radius: 6px; padding: 8px 11px; font-size: 12.5px; line-height: 1.45; box-shadow: 0 4px 18px rgba(0,0,0,.22); overflow-wrap: anywhere; }
-.tip b, .pinned b { font-family: var(--mono); font-weight: 600; }
-.tip[hidden] { display: none; }
-.pinned { border-top: 1px solid var(--line); padding: 11px 14px; font-size: 13px; min-height: 44px; overflow-wrap: anywhere; }
-.pinned dl, .tip dl { display: grid; grid-template-columns: max-content 1fr; gap: 1px 14px; margin: 4px 0 0; }
-.pinned dt { color: var(--muted); } .tip dt { opacity: 0.75; } .pinned dd, .tip dd { margin: 0; }
-.keys kbd { font: 600 11px/1 var(--mono); border: 1px solid var(--line); border-bottom-width: 2px; border-radius: 4px; padding: 2px 5px; background: var(--panel); }
 
 table { border-collapse: collapse; width: 100%; font-size: 13.5px; }
 th { text-align: left; font-weight: 600; color: var(--muted); font-size: 12.5px; }
@@ -193,9 +166,6 @@ tbody tr[data-row]:hover > * { background: var(--faint); }
 footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
 .error { border: 1px solid var(--line); border-left: 4px solid var(--unknown); background: var(--panel); padding: 10px 14px; border-radius: 6px; margin: 0 0 18px; max-width: 82ch; overflow-wrap: anywhere; white-space: pre-line; }
 
-@media screen and (max-width: 820px) {
-  .mini .scroll::before { content: "Scroll sideways to see it all →"; display: block; padding: 8px 14px 2px; color: var(--accent); font-size: 12.5px; }
-}
 @media (max-width: 720px) {
   .column { padding: 0 16px; }
   .verdict { padding: 18px 0; }
@@ -213,16 +183,15 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack th, table.stack td { display: block; border: 0; padding: 1px 0; text-align: left; white-space: normal; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
   table.stack td:empty { display: none; }
-  .keys, .steps button { display: none; }
+  .steps [data-copy] { display: none; }
 }
 @media print {
   body { background: #fff; font-size: 11pt; }
   .verdict { background: none; }
   section { break-inside: auto; }
   h2, h3 { break-after: avoid; }
-  figure, tr, .instrument { break-inside: avoid; }
-  .toolbar, .mini-actions, .replay button, .steps button, .keys, nav, .skip, .tip, .pinned, .overview { display: none !important; }
-  .mini svg { min-width: 0; }
+  figure, tr { break-inside: avoid; }
+  .toolbar, .mini-actions, .replay button, .steps [data-copy], nav, .skip { display: none !important; }
   .replay code { max-height: none; }
   .crash { max-height: none; white-space: pre-wrap; }
 }

@@ -6,6 +6,7 @@ import { describeDeeds } from '../../words/describe-traitors.js';
 import { formatTime } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
 import { describeFindings } from '../traitor-strips.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { verdictBadge } from './verdict-badge.js';
 
@@ -15,10 +16,12 @@ export function traitorsSection(view: RunView): Markup | undefined {
   if (traitors.length === 0) return undefined;
   const scripted = traitors.filter(({ byCopies }) => !byCopies);
   const forgetful = traitors.filter(({ byCopies, behaviour }) => byCopies && behaviour === 'amnesia');
-  return html`<section id="traitors"><h2>Traitors</h2>
-${scripted.length > 0 ? scriptedTable(scripted, endUs) : undefined}
+  return foldedSection(
+    { id: 'traitors', title: 'Traitors', gist: [...new Set(traitors.map(({ node }) => node))].join(', ') },
+    html`${scripted.length > 0 ? scriptedTable(scripted, endUs) : undefined}
 ${twins.length > 0 ? twinsTable(view) : undefined}
-${forgetful.length > 0 ? amnesiaTable(forgetful) : undefined}</section>`;
+${forgetful.length > 0 ? amnesiaTable(forgetful) : undefined}`,
+  );
 }
 
 function scriptedTable(traitors: readonly TraitorPeriod[], endUs: number): Markup {

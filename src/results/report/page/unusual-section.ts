@@ -11,14 +11,25 @@ import {
   lastResortOf,
   leadsOf,
 } from '../../words/describe-unusual.js';
+import { debugCommand } from '../debug-command.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
-import { debugCommand } from './story-section.js';
+
+/** The button "Show" opens the timeline for this long before and after a log line or a function call. */
+const AROUND_US = 200_000;
+
+/** What the page of a run offers, and the page of a campaign does not. */
+interface Page {
+  /** The command that replays the run. */
+  readonly debug?: string | undefined;
+  readonly hasTimeline?: boolean;
+}
 
 /** Undefined unless a campaign has compared the run with its valid runs. */
 export function unusualSection({ unusual, run }: RunView): Markup | undefined {
   return (
-    unusual && html`<section id="unusual"><h2>What is unusual</h2>${comparison(unusual, debugCommand(run))}</section>`
+    unusual &&
+    html`<section id="unusual"><h2>What is unusual</h2>${comparison(unusual, { debug: debugCommand(run), hasTimeline: true })}</section>`
   );
 }
 
@@ -27,22 +38,21 @@ export function unusualPart(unusual: Unusual | undefined, name?: string): Markup
   return unusual && html`<h4>What is unusual${name && ` in ${name}`}</h4>${comparison(unusual)}`;
 }
 
-/** @param debug the command that replays the run, for a page that can copy it */
-function comparison(unusual: Unusual, debug?: string): Markup {
+function comparison(unusual: Unusual, page: Page = {}): Markup {
   const [basis, leads, doubtful] = [describeBasis(unusual), leadsOf(unusual), doubtfulOf(unusual)];
   const more =
     unusual.more > 0 ? html`<p class="checkfacts">${grouped(unusual.more)} more are left out.</p>` : undefined;
-  return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, debug)}
+  return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, page)}
 ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
-${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'sign that says', 'signs that say')} little</summary>${table(doubtful, unusual, debug)}${more}</details>` : more}`;
+${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'sign that says', 'signs that say')} little</summary>${table(doubtful, unusual, page)}${more}</details>` : more}`;
 }
 
-function table(signs: readonly UnusualSign[], unusual: Unusual, debug: string | undefined): Markup | undefined {
+function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTimeline }: Page): Markup | undefined {
   if (signs.length === 0) return undefined;
   const rows = signs.map((sign) => {
     const doubt = describeDoubt(sign);
     const command = debug && `${debug} ${momentOf(sign)}`;
-    return html`<tr><td class="nowrap">${showTime(sign.timeUs)}</td><td>${sign.node}</td>
+    return html`<tr><td class="nowrap">${showTime(sign.timeUs)}${hasTimeline ? html` <button type="button" class="show" data-jump="${sign.timeUs - AROUND_US},${sign.timeUs + AROUND_US}">Show</button>` : undefined}</td><td>${sign.node}</td>
 <th scope="row" style="font-weight:400">${sign.kind === 'line' ? line(sign) : entry(sign)}</th>
 <td>${describeRarity(sign, unusual)}${doubt && html`<div class="checkfacts">${doubt}</div>`}${command && html`<div><button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button></div>`}</td></tr>`;
   });

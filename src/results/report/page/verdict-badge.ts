@@ -37,8 +37,6 @@ export function verdictSign(mark: Mark): Markup {
 }
 
 export function verdictBadge(mark: Mark, word: string = VERDICT_WORDS[mark]): Markup {
-  // Caveat colours are inline, because the style sheet must not change: the pages of stored certificates are compared
-  // byte by byte.
   const tone = mark === 'warning' ? 'unknown' : mark === 'not-judged' ? 'muted' : undefined;
   return html`<span class="badge ${mark}"${tone && html` style="--tone: var(--${tone})"`}>${verdictSign(mark)}${word}</span>`;
 }

@@ -3,6 +3,7 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import type { PhasesView, ViewChange } from '../phases/view.js';
 import type { RunView } from '../run-view/run-view.js';
+import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 
 const MAX_ROWS = 60;
@@ -13,12 +14,13 @@ export function viewsSection({ batchPhases: phases }: RunView): Markup | undefin
   const { viewChanges, furtherViewChanges } = phases;
   const shown = viewChanges.slice(0, MAX_ROWS);
   const left = viewChanges.length - shown.length + furtherViewChanges;
-  return html`<section id="views"><h2>View changes</h2>
-<p class="lede">A replica requests the next view when a client’s request is not executed in time. The new primary starts the view once a quorum has requested it.</p>
+  return foldedSection(
+    { id: 'views', title: 'View changes', gist: `${grouped(shown.length + left)} in this run` },
+    html`<p class="lede">A replica requests the next view when a client’s request is not executed in time. The new primary starts the view once a quorum has requested it.</p>
 <table class="stack"><thead><tr><th scope="col" class="number">View</th><th scope="col">Primary</th><th scope="col">First requested by</th><th scope="col">Entered by</th><th scope="col" class="number">Batches carried over</th></tr></thead>
 <tbody>${shown.map((change) => viewRow(phases, change))}</tbody></table>
-${left > 0 ? html`<p class="muted">${grouped(left)} later view changes are not shown.</p>` : undefined}
-</section>`;
+${left > 0 ? html`<p class="muted">${grouped(left)} later view changes are not shown.</p>` : undefined}`,
+  );
 }
 
 function viewRow(phases: PhasesView, change: ViewChange): Markup {

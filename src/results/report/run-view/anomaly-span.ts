@@ -1,3 +1,4 @@
+import type { Finding } from '../../verdict/findings.js';
 import { OUTCOMES } from '../../words/describe-operation.js';
 import type { RunView } from './run-view.js';
 
@@ -36,4 +37,14 @@ export function anomalySpan(view: RunView, anomaly: AnomalyTimes, rows: readonly
   const toUs = Math.min(Math.max(...starts, ...ends), view.endUs);
   const margin = Math.max((toUs - fromUs) * 0.06, rows.length === 0 ? 500_000 : 500);
   return { fromUs: Math.max(0, fromUs - margin), toUs: Math.min(view.endUs, toUs + margin) };
+}
+
+/** The rows of the operations that prove an anomaly. */
+export function provingRows({ run, anomalyOperations }: RunView, anomaly: Finding['anomaly']): readonly number[] {
+  return run.checks.flatMap(({ anomalies }, check) => anomalyOperations[check]?.[anomalies.indexOf(anomaly)] ?? []);
+}
+
+/** The steps of an anomaly's story, without the checker's conclusions that follow the last operation. */
+export function provingSteps({ story, operations }: Finding['anomaly']): readonly string[] {
+  return operations.length > 0 ? story.slice(0, operations.length) : story;
 }

@@ -39,7 +39,10 @@ export async function readNodeLogs(
       omissions.push(`${name}${total > 0 ? ` after line ${grouped(total)}` : ''}: ${messageOf(error)}`);
     }
     const kept = nearest.items().sort((left, right) => left.number - right.number);
-    lines.push(...kept.map((line) => ({ ...line, text: describeLogLine(line.text) })));
+    for (const [index, line] of kept.entries()) {
+      const isBeforeGap = line.number + 1 < (kept[index + 1]?.number ?? total + 1);
+      lines.push({ ...line, text: describeLogLine(line.text), ...(isBeforeGap && { isBeforeGap }) });
+    }
     if (kept.length < total) {
       omissions.push(
         `${grouped(total - kept.length)} of ${grouped(total)} lines of ${name}. To see the lines around a given time, such as 12.5 s: npx --no assay report RUN --around 12.5s`,

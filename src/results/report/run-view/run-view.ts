@@ -44,7 +44,7 @@ export interface RunView {
   /** For each check, for each of its anomalies: the rows of `operations` that prove the anomaly. */
   readonly anomalyOperations: readonly (readonly (readonly number[])[])[];
   readonly notes: readonly Note[];
-  /** The nodes' logs, in the order of time. Simulated nodes have none. */
+  /** The nodes' logs, in the order of time. */
   readonly logs: readonly LogLine[];
   readonly crashLog?: CrashLog | undefined;
   /** What the page leaves out, and why, each without a final full stop. Empty if the page shows everything. */
@@ -155,6 +155,8 @@ export interface LogLine extends Note {
   readonly node: string;
   /** Its line number in the log file, starting at 1. */
   readonly number: number;
+  /** Whether the page leaves out the next line of the log file. */
+  readonly isBeforeGap?: true;
 }
 
 /** A node's log around the line that says why it crashed. */

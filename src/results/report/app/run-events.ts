@@ -1,0 +1,100 @@
+import { showTime } from '../../../core/kernel/units.js';
+import { parseStep, ROUNDING_US } from '../../story/step-time.js';
+import { type Finding, findingsOf, harmFirst, provenAtUs, shownAtUs } from '../../verdict/findings.js';
+import { anomalySpan, provingRows, provingSteps } from '../run-view/anomaly-span.js';
+import { anomalyKey, stepKey } from '../run-view/item-keys.js';
+import type { RunView } from '../run-view/run-view.js';
+import { faultHit } from './fault-track.js';
+import { firstFrom } from './operation-details.js';
+import type { Hit } from './track.js';
+
+type Anomaly = Finding['anomaly'];
+
+/** What the reader can select in the event list. */
+export interface RunEvents {
+  readonly story: readonly Hit[];
+  /** In the order of the page, each with the steps of its proof. */
+  readonly anomalies: readonly (Hit & { readonly steps: readonly Hit[] })[];
+  readonly notCounted: readonly Hit[];
+  readonly faults: readonly Hit[];
+}
+
+/** The timeline shows this much time on each side of a story step that has no operation. */
+const AROUND_STEP_US = 200_000;
+
+export function runEventsOf(view: RunView): RunEvents {
+  const { run } = view;
+  const findings = harmFirst(run);
+  const anomalies = findings.flatMap(({ checker, anomaly, others }) =>
+    [anomaly, ...others].map((each) => {
+      const hit = anomalyHit(view, checker, each);
+      return { ...hit, steps: each === anomaly ? proofHits(view, each, hit) : [] };
+    }),
+  );
+  return {
+    story: findings[0] && anomalies[0] ? storyHits(view, findings[0].anomaly, anomalies[0]) : [],
+    anomalies,
+    notCounted: run.checks.flatMap(({ checker, marked = [] }) => marked.map((each) => anomalyHit(view, checker, each))),
+    faults: view.faults.map(faultHit),
+  };
+}
+
+function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): Hit {
+  const rows = provingRows(view, anomaly);
+  const momentUs = Math.min(shownAtUs(anomaly) ?? provenAtUs(anomaly), view.endUs);
+  // At the time of a crash the process is gone, but `violation:` stops just before. It finds the first of a kind.
+  const isNamed =
+    checker === 'crashes' &&
+    findingsOf(view.run.checks).find((each) => each.anomaly.kind === anomaly.kind)?.anomaly === anomaly;
+  return {
+    key: anomalyKey(view, anomaly),
+    title: anomaly.title,
+    rows: [
+      ['check', checker],
+      ['kind', anomaly.kind],
+    ],
+    ...(anomalySpan(view, anomaly, rows) ?? { fromUs: 0, toUs: view.endUs }),
+    momentUs,
+    operation: rows.find((row) => view.operations.endUs[row] === momentUs),
+    ...(isNamed && { debugAt: `violation:${anomaly.kind}` }),
+  };
+}
+
+/** The steps of a proof keep the anomaly's time span, so that the timeline stands still while the reader steps through. */
+function proofHits(view: RunView, anomaly: Anomaly, whole: Hit): Hit[] {
+  const rows = provingRows(view, anomaly);
+  return provingSteps(anomaly).map((step, index) => {
+    const { timeUs, text } = parseStep(step, provenAtUs(anomaly));
+    const named = { key: stepKey(index, whole.key), title: text };
+    if (timeUs === undefined) return { ...whole, ...named };
+    const operation = rows.find((row) => isAbout(view, row, text, timeUs));
+    const endUs = view.operations.endUs[operation ?? -1];
+    const momentUs = endUs !== undefined && showTime(endUs) === showTime(timeUs) ? endUs : timeUs + ROUNDING_US;
+    const [fromUs, toUs] = [Math.min(whole.fromUs, momentUs), Math.max(whole.toUs, momentUs)];
+    return { ...named, rows: [], fromUs, toUs, momentUs, operation };
+  });
+}
+
+function storyHits(view: RunView, anomaly: Anomaly, failure: Hit): Hit[] {
+  const { operations, run } = view;
+  return (run.story ?? []).map((step, index, { length }) => {
+    const { timeUs, text } = parseStep(step, provenAtUs(anomaly));
+    const named = { key: stepKey(index), title: text, rows: [], debugAt: `step:${index + 1}` };
+    if (timeUs === undefined || (index === length - 1 && showTime(timeUs) === showTime(failure.momentUs ?? 0)))
+      return { ...failure, ...named };
+    const momentUs = timeUs + ROUNDING_US;
+    for (let row = firstFrom(operations, momentUs - 1000); row < firstFrom(operations, momentUs + 1); row++) {
+      if (isAbout(view, row, text, timeUs))
+        return { ...named, momentUs, fromUs: timeUs, toUs: operations.endUs[row] ?? timeUs, operation: row };
+    }
+    return { ...named, momentUs, fromUs: timeUs - AROUND_STEP_US, toUs: timeUs + AROUND_STEP_US };
+  });
+}
+
+/** Whether a step names the process of an operation, at the time when that operation began or ended. */
+function isAbout({ operations }: RunView, row: number, text: string, timeUs: number): boolean {
+  return (
+    text.toLowerCase().includes(`process ${operations.process[row]} `) &&
+    [operations.invokeUs, operations.endUs].some((times) => showTime(times[row] ?? 0) === showTime(timeUs))
+  );
+}

@@ -1,0 +1,32 @@
+import { traitsByName } from '../../core/contracts/traits.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import type { RunRecord } from '../store/run-record.js';
+import { withoutFetching } from '../words/stored-command.js';
+
+/** Whether a replay has the same events as the run, so that `assay debug` can stop at a moment that the report shows. */
+export function canDebug({ options, reproduced }: RunRecord): boolean {
+  return traitsByName(options.backend).replayable && reproduced !== false;
+}
+
+/** `assay debug` for a run that has recorded its own folder, as a shrunk run does. */
+export function debugCommand(run: RunRecord): string | undefined {
+  const [, folder, quote] =
+    /^npx --no assay replay (.+)[/\\]schedule\.json('?)$/.exec(withoutFetching(run.replay)) ?? [];
+  return canDebug(run) && folder ? `npx --no assay debug ${folder}${quote}` : undefined;
+}
+
+/**
+ * The argument that names a run in a command. The id is enough in the default folder, `results`. Elsewhere the path comes
+ * from the page's own URL: the file cannot contain the path, because `assay verify` renders it again in any folder.
+ */
+export function runArgument(id: string, { protocol, pathname }: { protocol: string; pathname: string }): string {
+  const parts = protocol === 'file:' ? (orUndefined(() => decodeURIComponent(pathname))?.split('/') ?? []) : [];
+  const [results, folder] = parts.slice(-3);
+  if (results === 'results' || (folder !== id && folder !== 'latest')) return shellWord(id);
+  // On Windows, a URL has a slash before the drive letter.
+  return shellWord([...parts.slice(0, -2), id].join('/').replace(/^\/(?=[a-z]:)/i, ''));
+}
+
+export function shellWord(text: string): string {
+  return /^[\w.:/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
