@@ -5,12 +5,13 @@ import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Verdict } from '../../src/core/contracts/checker.js';
+import { getOrAdd } from '../../src/core/kernel/maps.js';
 import { renderCampaignHtml } from '../../src/results/report/campaign-html.js';
 import { renderHtml } from '../../src/results/report/run-html.js';
 import { serveResults } from '../../src/results/report/serve.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import { nightly, sized } from '../support/nightly.js';
+import { expand, isInView, labelsOf } from '../support/report-page.js';
 import { findChromium } from '../support/requirements.js';
 import { sampleCampaign, sampleHunt } from '../unit/results/report/sample-campaign.js';
 import { addLog } from '../unit/results/report/sample-logs.js';
@@ -30,6 +31,11 @@ const QUIET = [
   '--disable-sync',
 ];
 
+const PHONE = { viewport: { width: 390, height: 844 } };
+const LAPTOP = { viewport: { width: 1366, height: 768 } };
+/** Its stale read is at 2.2 s. */
+const DETAILED = { verdict: 'invalid', seconds: 4, isDetailed: true } as const;
+
 /** A page, with its errors and its network requests. */
 interface Opened {
   readonly page: Page;
@@ -39,7 +45,6 @@ interface Opened {
 
 interface Screen {
   readonly viewport?: { readonly width: number; readonly height: number };
-  readonly reducedMotion?: 'reduce';
 }
 
 /** What axe-core found. */
@@ -52,6 +57,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   let browser: Browser;
   /** The tests share one tab, because a new one costs more than a test. */
   let tab: Page;
+  const reportFiles = new Map<string, Promise<string>>();
 
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'assay-browser-'));
@@ -64,13 +70,13 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   });
 
   async function openUrl(url: string, screen: Screen = {}): Promise<Opened> {
-    const { viewport = { width: 1280, height: 900 }, reducedMotion = null } = screen;
+    const { viewport = { width: 1280, height: 900 } } = screen;
     const page = tab.removeAllListeners();
     // Otherwise an address that differs only after its `#` would not load the page again.
     await page.goto('about:blank');
     await page.mouse.move(0, 0);
     await page.setViewportSize(viewport);
-    await page.emulateMedia({ colorScheme: 'light', reducedMotion });
+    await page.emulateMedia({ colorScheme: 'light', reducedMotion: 'reduce' });
     const complaints: string[] = [];
     const requests: string[] = [];
     page.on('console', (message) => complaints.push(`${message.type()}: ${message.text()}`));
@@ -84,10 +90,19 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     return { page, complaints, requests };
   }
 
-  async function openRun(sample: SampleOptions, screen: Screen = {}): Promise<Opened> {
-    const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), sample);
-    const file = join(folder, 'report.html');
-    writeFileSync(file, await renderHtml(folder));
+  /** Tests share each report. A detailed one also has messages, and a log line every 10 ms. */
+  async function openRun(sample: SampleOptions & { isDetailed?: true }, screen: Screen = {}): Promise<Opened> {
+    const file = await getOrAdd(reportFiles, JSON.stringify(sample), async () => {
+      const { seconds, text = '', isDetailed } = sample;
+      const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), sample);
+      if (isDetailed) {
+        addMessages(folder, seconds, text);
+        const lines = Array.from({ length: seconds * 100 }, (_, index) => `tick ${index} ${text}`);
+        addLog(folder, 'n2', lines, 10_000);
+      }
+      writeFileSync(join(folder, 'report.html'), await renderHtml(folder));
+      return join(folder, 'report.html');
+    });
     const opened = await openUrl(pathToFileURL(file).href, screen);
     await timelineOf(opened.page).and(opened.page.locator('[data-from-us]')).waitFor();
     return opened;
@@ -113,6 +128,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   it('opens without errors and without network requests', async () => {
     const { page, complaints, requests } = await openRun({ verdict: 'valid', seconds: 20 });
     expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Valid');
+    expect(await page.locator('.inspector').textContent()).toContain('This run has no node logs.');
     expect(complaints).toEqual([]);
     expect(requests.filter((url) => !url.startsWith('file:') && !url.startsWith('data:'))).toEqual([]);
     expect(requests.filter((url) => url.startsWith('file:'))).toHaveLength(1);
@@ -125,12 +141,85 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await story.first().isVisible()).toBe(true);
     const top = (await story.first().boundingBox())?.y ?? Number.POSITIVE_INFINITY;
     expect(top).toBeLessThan(900);
-    expect(await page.locator('#anomaly svg text', { hasText: 'read k9 → 41 (n5)' }).count()).toBe(1);
+    expect(await page.locator('#anomaly svg:visible text', { hasText: 'read k9 → 41 (n5)' }).count()).toBe(1);
     // The sample's stale read is at 11 s.
     const { fromUs, toUs } = await shown(timelineOf(page));
     expect(fromUs).toBeGreaterThan(10_800_000);
     expect(toUs).toBeLessThan(11_300_000);
     expect(complaints).toEqual([]);
+  });
+
+  describe.each([
+    ['a phone', PHONE],
+    ['a laptop', LAPTOP],
+  ])('on %s', (_, screen) => {
+    let page: Page;
+    beforeAll(async () => {
+      ({ page } = await openRun(DETAILED, screen));
+    });
+    const group = (name: string) => page.getByRole('group', { name, exact: true });
+
+    async function expectAnomalyInView(): Promise<void> {
+      const command = group('Debug command');
+      expect(await command.textContent()).toMatch(/^npx --no assay debug \S+ --at 2\.2\d{5}s$/);
+      const tick = Math.floor(100 * Number(/--at (.*)s/.exec((await command.textContent()) ?? '')?.[1]));
+      const parts = [
+        page.locator('.events [aria-current]', { hasText: 'n5 answered a read of k9' }),
+        page.locator('.tracks'),
+        command,
+        group('Node status').getByRole('row', { name: /^n1/ }),
+        group('Logs').getByText(`tick ${tick}`),
+        ...(screen === LAPTOP ? [group('Messages and steps').locator('li:has(+ .now)')] : []),
+      ];
+      for (const part of parts) expect(await isInView(part), String(part)).toBe(true);
+    }
+
+    it('a click on the anomaly shows it in one viewport with the logs, status and debug command of its moment', async () => {
+      await page.locator('.events .fault').first().click();
+      expect(await group('Selected item').textContent()).toContain('confirmed');
+      await page.evaluate('scrollTo(0, 0)');
+      await page.getByRole('button', { name: 'Show on the timeline' }).click();
+      await expectAnomalyInView();
+    });
+
+    it('the keyboard does the same, and steps through the log', async () => {
+      await timelineOf(page).press('f');
+      await page.keyboard.press('Shift+Tab');
+      await page.evaluate('scrollTo(0, 0)');
+      await page.keyboard.press('Home');
+      expect(await page.locator('.events [aria-current]:focus-visible').count()).toBe(1);
+      await expectAnomalyInView();
+      await group('Logs').locator('[tabindex="0"]').press('End');
+      const tick = Number(/tick (\d+)/.exec((await group('Selected item').textContent()) ?? '')?.[1]);
+      await page.keyboard.press('ArrowDown');
+      expect(await group('Debug command').textContent()).toContain(`--at ${((tick + 1) / 100).toFixed(6)}s`);
+      expect(await isInView(group('Logs').locator('.chosen :focus'))).toBe(true);
+    });
+
+    it('no label overlaps another or leaves the screen, and every drawing names the bad read', async () => {
+      await page.evaluate(expand('details'));
+      const drawings = await labelsOf(page, 'a');
+      expect(drawings).toHaveLength(3);
+      for (const { texts } of drawings) expect(texts.join()).toContain('read k9 → 41');
+      expect([...drawings, ...(await labelsOf(page, '0'))].flatMap(({ problems }) => problems)).toEqual([]);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(screen.viewport.width);
+    });
+  });
+
+  it('says what it lacks for a moment, and has no debug command for a run in Docker', async () => {
+    const { folder, record } = writeSampleRun(mkdtempSync(join(root, 'run-')), { verdict: 'valid', seconds: 1 });
+    writeFileSync(
+      join(folder, 'run.json'),
+      JSON.stringify({ ...record, options: { ...record.options, backend: 'docker' } }),
+    );
+    addLog(folder, 'n1', Array(5000).fill('tick'), 1000);
+    const file = join(folder, 'report.html');
+    writeFileSync(file, await renderHtml(folder));
+    const { page } = await openUrl(`${pathToFileURL(file).href}#at=0.5`);
+    const text = await page.locator('.inspector').textContent();
+    expect(text).toContain('leaves out the log lines of n1');
+    expect(text).toMatch(/leaves out the messages.*assay report \S+ --around 0\.500s/);
+    expect(text).not.toContain('assay debug');
   });
 
   it('zooms by button, key and wheel, and shows the whole run again', async () => {
@@ -155,7 +244,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   });
 
   it('lets the page scroll past the timeline until the reader clicks the timeline', async () => {
-    const { page } = await openRun({ verdict: 'valid', seconds: 10 });
+    const { page } = await openRun({ verdict: 'valid', seconds: 20 });
     const timeline = timelineOf(page);
     const before = await shown(timeline);
     await timeline.hover({ position: { x: 500, y: 60 } });
@@ -179,8 +268,8 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const after = await shown(timeline);
     expect(Math.abs(after.spanUs - before.spanUs)).toBeLessThanOrEqual(1);
     expect(after.fromUs).toBeGreaterThan(before.fromUs);
-    // Dragging does not pin any details, unlike a click.
-    expect(await page.locator('.pinned').textContent()).toContain('Click anything');
+    // Dragging does not change the selection, unlike a click.
+    expect(await page.locator('.pinned').textContent()).toContain('n5 answered a read of k9');
   });
 
   it('shows the details of the operation under the pointer, and keeps them after a click', async () => {
@@ -226,12 +315,13 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await page.locator('.tip').textContent()).toMatch(/misdeeds[1-9]\d*, as the node counted/);
     await findOnTimeline(page, /n2: primaryview1/);
     const phases = page.locator('#phases');
-    expect(await phases.locator('details').count()).toBeGreaterThan(1);
-    const open = phases.locator('details[open]');
+    await phases.getByRole('heading').click();
+    expect(await phases.locator('details.more').count()).toBeGreaterThan(1);
+    const open = phases.locator('details.more[open]');
     expect(await open.count()).toBe(1);
     expect(await open.locator('tr.between').first().textContent()).toMatch(/^View 1, primary n2/);
     expect(await open.locator('td.turned').count()).toBeGreaterThan(5);
-    const last = phases.locator('details').last();
+    const last = phases.locator('details.more').last();
     await last.locator('summary').click();
     await last.getByRole('button', { name: 'Show on the timeline' }).click();
     expect((await shown(timelineOf(page))).fromUs).toBeGreaterThan(0);
@@ -242,32 +332,24 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const { folder } = writePbftRun(mkdtempSync(join(root, 'run-')), { size: 7 });
     const file = join(folder, 'report.html');
     writeFileSync(file, await renderHtml(folder));
-    const { page } = await openUrl(pathToFileURL(file).href, { viewport: { width: 390, height: 844 } });
+    const { page } = await openUrl(`${pathToFileURL(file).href}#phases`, PHONE);
+    await page.locator('table.phases:visible').waitFor();
     const [content, screen] = (await page.evaluate('[document.documentElement.scrollWidth, innerWidth]')) as number[];
     expect(content).toBeLessThanOrEqual(screen ?? 0);
   });
 
   nightly(it)('shows messages on the timeline, and beside it the logs of the same time', async () => {
     const text = '<img src=x onerror=alert(1)>';
-    const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), { verdict: 'invalid', seconds: 4 });
-    addMessages(folder, 4, text);
-    addLog(
-      folder,
-      'n2',
-      Array.from({ length: 400 }, (_, index) => `tick ${index} ${text}`),
-      10_000,
-    );
-    const file = join(folder, 'report.html');
-    writeFileSync(file, await renderHtml(folder));
-    const { page, complaints } = await openUrl(pathToFileURL(file).href, { reducedMotion: 'reduce' });
+    const { page, complaints } = await openRun({ ...DETAILED, text });
     const logs = page.getByRole('group', { name: 'Logs' });
     // The sample's stale read is at 2.2 s.
-    await logs.locator('.visible', { hasText: `tick 221 ${text}` }).waitFor();
+    await logs.locator('li', { hasText: `tick 221 ${text}` }).waitFor();
+    await page.getByText('Messages between the nodes').click();
     await page.getByRole('button', { name: 'Explore the messages' }).click();
     await findOnTimeline(page, /Ping<img.* from n1 to n5.*arrivedno.*"round"/);
     await logs.getByRole('searchbox').fill('TICK 30 ');
     await logs.getByRole('button', { name: '0.300 s' }).click();
-    await logs.locator('.visible', { hasText: 'tick 30 ' }).waitFor();
+    await logs.locator('.chosen', { hasText: 'tick 30 ' }).waitFor();
     expect((await shown(timelineOf(page))).toUs).toBeLessThan(400_000);
     expect(await page.locator('img').count()).toBe(0);
     expect(complaints).toEqual([]);
@@ -294,7 +376,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   });
 
   it('steps through operations by keyboard', async () => {
-    const { page } = await openRun({ verdict: 'valid', seconds: 10 });
+    const { page } = await openRun({ verdict: 'valid', seconds: 20 });
     await timelineOf(page).focus();
     await page.keyboard.press('n');
     const first = await page.locator('.pinned').textContent();
@@ -349,6 +431,8 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
         ['', ...reports, 'campaign/campaign.html', 'hunt/campaign.html'],
       )) {
         const { page } = await openUrl(`${server.url}${path}`);
+        if (reports.includes(path)) await timelineOf(page).waitFor();
+        await page.evaluate(expand('.fold'));
         await page.evaluate(axe.source);
         for (const [colorScheme, width] of [
           ['light', 1440],
@@ -375,12 +459,13 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await page.locator('img').count()).toBe(0);
   });
 
-  it.each([
-    ['a phone', { viewport: { width: 390, height: 844 } }],
-    ['a laptop', { viewport: { width: 1280, height: 800 } }],
-  ])('fits the width of %s', async (_, context) => {
-    for (const verdict of sized<Verdict[]>(['invalid'], ['valid', 'invalid', 'unknown'])) {
-      const { page } = await openRun({ verdict, seconds: 10 }, context);
+  nightly(it).each([
+    ['a phone', PHONE],
+    ['a laptop', LAPTOP],
+  ])('fits the width of %s with every verdict', async (_, context) => {
+    for (const verdict of ['valid', 'invalid', 'unknown'] as const) {
+      const { page } = await openRun({ verdict, seconds: 20 }, context);
+      await page.evaluate(expand('.fold'));
       const [content, screen] = (await page.evaluate('[document.documentElement.scrollWidth, innerWidth]')) as number[];
       expect(content).toBeLessThanOrEqual(screen ?? 0);
     }

@@ -16,7 +16,7 @@ export function renderBriefHtml(run: RunRecord): string {
     body: html`${verdictBanner({ run }, { hasScript: false })}
 <main class="column"><section><h2>The first anomaly</h2>
 <ol class="story">${story.map((step) => html`<li>${step}</li>`)}</ol>
-<p class="omissions">This report is brief, because an earlier run of the campaign has the same cause. The command above repeats the run and writes a full one.</p>
+<p class="omissions">This report is brief, because an earlier run of the campaign failed for the same reason. The command above repeats the run and writes a full report.</p>
 </section></main>`,
   });
 }

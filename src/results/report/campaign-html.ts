@@ -8,6 +8,7 @@ import { markOf } from '../verdict/marks.js';
 import { runsIn, tallyOf } from '../verdict/tally.js';
 import { byReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
+import { plainName } from '../words/plain-name.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { bugsSection } from './campaign/bugs-section.js';
@@ -47,7 +48,7 @@ ${reachSection(campaign)}
 ${assertionsSection(campaign)}${functionsSection(campaign)}
 ${runsSection(campaign)}
 </main>
-<footer class="column">Written by Assay. This file loads nothing from the network. Its links open the reports in the folders next to its own.</footer>`,
+<footer class="column">Written by Assay. This file loads nothing from the network. Its links need the run folders that are next to the campaign’s folder.</footer>`,
   });
 }
 
@@ -81,7 +82,7 @@ function runBadges({ verdict, checks }: CampaignRun): Markup {
 function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
   const names = checks.filter((check) => markOf(check) === 'not-judged').map(({ checker }) => checker);
   if (names.length === 0) return undefined;
-  return html`<div class="checkfacts">${verdictBadge('not-judged', `Not judged: ${names.join(', ')}`)}</div>`;
+  return html`<div class="checkfacts">${verdictBadge('not-judged', `Not checked: ${names.join(', ')}`)}</div>`;
 }
 
 /** What cannot be tested, and the runs for which there was no time. */
@@ -89,8 +90,8 @@ function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined
   const noTime = budget?.leftOut ?? [];
   if (leftOut.length + noTime.length === 0) return undefined;
   return html`<section id="left-out"><h2>Not tested</h2>
-${leftOut.length === 0 ? undefined : html`<ul>${byReason(leftOut).map((reason) => html`<li>${reason}</li>`)}</ul>`}
-${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${title}</li>`)}</ul></details>`}</section>`;
+${leftOut.length === 0 ? undefined : html`<ul>${byReason(leftOut).map((reason) => html`<li>${plainName(reason)}</li>`)}</ul>`}
+${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${plainName(title)}</li>`)}</ul></details>`}</section>`;
 }
 
 /** The coverage of all runs together. */
@@ -108,7 +109,7 @@ function reachSection(campaign: CampaignRecord): Markup | undefined {
   const traced =
     reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
   return html`<section id="reach"><h2>What the runs reached</h2>
-<p class="lede">Counted in the nodes’ traces of ${traced}. The campaign did not test what no run reached.</p>
+<p class="lede">Assay counted these coverage points in the nodes’ traces of ${traced}. A point that no run reached is untested.</p>
 ${reachTables(rows, { open: true, where: 'Runs' })}</section>`;
 }
 
@@ -116,7 +117,7 @@ function runsSection({ runs }: CampaignRecord): Markup | undefined {
   if (runs.length === 0) return undefined;
   const rows = runs.map(
     (run) => html`<tr><td>${runBadges(run)}</td>
-<th scope="row"><a href="${reportOf(run.runId)}">${run.title}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
+<th scope="row"><a href="${reportOf(run.runId)}">${plainName(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,

@@ -43,9 +43,9 @@ export const FAULT_COLOUR_MEANINGS: Readonly<Record<FaultColour, string>> = {
   process: 'crash, pause or power failure',
   clock: 'clock fault',
   packet: 'delay, loss, duplication or reordering of messages',
-  transfer: 'transfer of the leadership',
-  membership: 'removal of a member',
-  upgrade: 'another version or other options',
+  transfer: 'leadership transfer',
+  membership: 'member removal',
+  upgrade: 'version or option change',
   traitor: 'Byzantine fault',
   disk: 'disk fault',
 };

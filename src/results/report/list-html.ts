@@ -96,7 +96,7 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
       const { run } = entry;
       const { ok, okDuringFaults } = run.counts;
       return html`<a href="${href(REPORT_FILE)}">${withOptions(run.options.system, run.options.systemOptions)} on ${run.options.backend}: ${scenarioOf(run)}</a>
-<div class="checkfacts">${run.finished ? `${grouped(ok)} acknowledged, ${grouped(okDuringFaults)} under faults · ` : 'still running, or its harness was killed · '}${entry.id}</div>`;
+<div class="checkfacts">${run.finished ? `${grouped(ok)} acknowledged, ${grouped(okDuringFaults)} under faults · ` : 'still running, or Assay was killed · '}${entry.id}</div>`;
     }
     case 'campaign': {
       const { campaign } = entry;

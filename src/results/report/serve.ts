@@ -92,7 +92,12 @@ export async function serveResults(options: ServeOptions): Promise<ResultsServer
 async function answer(store: ResultsStore, request: IncomingMessage, response: ServerResponse): Promise<void> {
   if (request.method === 'DELETE') return answerDelete(store, request, response);
   if (request.method !== 'GET' && request.method !== 'HEAD') {
-    return send(response, 405, 'text/plain; charset=utf-8', 'Only GET and DELETE.\n');
+    return send(
+      response,
+      405,
+      'text/plain; charset=utf-8',
+      'This server accepts only GET, HEAD and DELETE requests.\n',
+    );
   }
   const segments = pathSegments(request.url ?? '/');
   const [id, file, ...rest] = segments ?? [];
@@ -136,7 +141,7 @@ function answerDelete(store: ResultsStore, request: IncomingMessage, response: S
       response,
       403,
       'text/plain; charset=utf-8',
-      'Only the list at 127.0.0.1 or localhost may delete. Or use `assay clean --results`.\n',
+      'You can delete results only from the list at 127.0.0.1 or localhost, or with `assay clean --results`.\n',
     );
     return;
   }

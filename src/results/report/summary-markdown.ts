@@ -30,7 +30,7 @@ export function renderSummary(campaign: CampaignRecord): string {
   const tonight = bugs?.nights.find(({ at }) => at === bugs.at);
   const sentences = [
     `${kindOf(campaign).title} of ${system}, seed ${seed}: ${describeWork(workOf(campaign))} in ${formatDuration(usFromMs(wallMs))}.`,
-    bugs && tonight && testedLittle(tonight, bugs.nights) && 'That is much less than in other nights.',
+    bugs && tonight && testedLittle(tonight, bugs.nights) && 'This campaign tested much less than on other nights.',
     describeTally(tallyOf(campaign)),
     describeKnownRuns(campaign),
     decisiveVerdict(campaign) === 'unknown' && evidence?.summary,
@@ -58,7 +58,7 @@ function bugBlocks(news: BugNews, bugs: BugsState): Block[] {
       : plain(headline),
     plain(describeBug(news, bugs).join(' ')),
     replay && code(replay),
-    bisect && `To find the commit that brought it:\n\n${code(bisect)}`,
+    bisect && `To find the commit that introduced the bug:\n\n${code(bisect)}`,
     bisect?.includes('make ||') && BISECT_ADVICE,
   ];
 }

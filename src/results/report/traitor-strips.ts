@@ -49,7 +49,7 @@ function periodStrip(period: TraitorPeriod): Strip {
     : [
         ...timesOf(period),
         ['misdeeds', `${grouped(misdeeds)}, as the node counted`],
-        ...(confirmed ? [] : ([['probe', 'NOT confirmed: the node never reported this behaviour']] as const)),
+        ...(confirmed ? [] : ([['effect', 'NOT confirmed: the node never reported this behaviour']] as const)),
       ];
   return {
     fromUs,
@@ -72,7 +72,7 @@ function sideStrips(life: TwinLife, colour: Strip['colour']): Strip[] {
       toUs: sides.toUs,
       title: `${name}: heard by ${heard}`,
       labels: [`${name} heard by ${heard}`, `heard by ${heard}`, heard],
-      details: [...timesOf(sides), ['probe', describeFindings(life, sides)]],
+      details: [...timesOf(sides), ['observed', describeFindings(life, sides)]],
       colour,
       isFaint: !life.confirmed,
     };

@@ -18,10 +18,11 @@ export class EventList {
     { story, anomalies, notCounted, faults }: RunEvents,
     private readonly choose: (hit: Hit) => void,
   ) {
-    const steps = (hits: readonly Hit[]) => hits.map((hit, index) => this.item(hit, 'step', String(index + 1)));
+    const steps = (hits: readonly Hit[], kind: string) =>
+      hits.map((hit, index) => this.item(hit, kind, String(index + 1)));
     const groups = {
-      'How it happened': steps(story),
-      Anomalies: anomalies.flatMap((hit) => [this.item(hit, 'anomaly', '✗'), ...steps(hit.steps)]),
+      'How it happened': steps(story, 'step'),
+      Anomalies: anomalies.flatMap((hit) => [this.item(hit, 'anomaly', '✗'), ...steps(hit.steps, 'step nested')]),
       Faults: faults.map((hit) => this.item(hit, 'fault', '')),
       'Not counted as violations': notCounted.map((hit) => this.item(hit, 'step', '–')),
     };

@@ -34,6 +34,11 @@ export class Lane {
     return [this.rows[first < 0 ? last : Math.min(first, last)], this.rows[last]];
   }
 
+  /** Whether an operation overlaps the time span. */
+  isBusy({ fromUs, toUs }: Span): boolean {
+    return (this.endUs[this.invokeUs.findLastIndex((timeUs) => timeUs <= toUs)] ?? -1) >= fromUs;
+  }
+
   /**
    * The operations in a time span: the rows of the wide ones, and the narrow ones as merged bars. A bar's look encodes
    * its style: 2 × the outcome's index, plus 1 if the operation is dimmed.

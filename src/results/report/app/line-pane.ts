@@ -1,7 +1,7 @@
 import { firstAt } from '../../../core/kernel/binary-search.js';
 import { formatTime } from '../axis.js';
 import { setTabStop, wireArrowKeys } from './arrow-keys.js';
-import { button, commandBox, element } from './dom.js';
+import { button, commandBox, element, reveal } from './dom.js';
 import type { Hit } from './track.js';
 
 /** Lines per page. More would make the timeline stutter. */
@@ -51,7 +51,7 @@ export class LinePane {
   private rows: readonly HTMLElement[] = [];
   private first = 0;
   private momentUs = 0;
-  /** The line that the reader selected in this pane. The pane does not scroll for that selection. */
+  /** The line that the reader selected in this pane. The pane keeps its page for that selection. */
   private chosen: { readonly hit: Hit; readonly line: Line } | undefined;
 
   /** @param run the argument that names the run in a command */
@@ -94,12 +94,15 @@ export class LinePane {
     const command = `npx --no assay report ${this.run} --around ${(momentUs / 1e6).toFixed(3)}s`;
     this.status.replaceChildren(reason ?? '', isOmitted ? commandBox(command, 'Command that adds the lines') : '');
     this.status.hidden = reason === undefined;
+    this.element.classList.toggle('choosing', this.chosen !== undefined);
   }
 
   /** Scrolls to the moment. Just after a crash it scrolls to the panic, which a long stack trace would push out of view. */
   scroll(): void {
     if (this.chosen) {
       this.markMoment();
+      const row = this.rows[this.split() - this.first - 1];
+      if (row) reveal(this.list, row.offsetTop, row.offsetHeight);
       return;
     }
     const { momentUs, list } = this;
@@ -159,7 +162,7 @@ export class LinePane {
       row.className = index >= split ? 'later' : this.chosen && index === split - 1 ? 'chosen' : '';
     }
     divider.textContent = formatTime(this.momentUs, 1000);
-    if (rows.length > 0 && split >= 0 && split <= rows.length) list.insertBefore(divider, rows[split] ?? null);
+    if (rows.length > 1 && split >= 0 && split <= rows.length) list.insertBefore(divider, rows[split] ?? null);
     setTabStop(list, (rows[split - 1] ?? rows[0])?.querySelector('button'));
   }
 

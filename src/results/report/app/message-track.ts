@@ -106,7 +106,7 @@ export class MessageTrack implements Track {
       return;
     context.fillStyle = palette.color('muted');
     context.textAlign = 'left';
-    labels.write('Included only where the lines are bold.', left + 16, 16);
+    labels.write('Included only where lines are bold', left + 16, 16);
   }
 
   /**

@@ -6,11 +6,13 @@ import { Lane, NARROW } from './lane.js';
 import { operationHit } from './operation-details.js';
 import { type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
-const MIN_HEIGHT = 130;
+const PADDING = 10;
+const MIN_HEIGHT = 120;
 const MAX_HEIGHT = 320;
 /** Bars have labels only in lanes of at least this height. */
-const LABELLED_LANE = 16;
+const LABELLED_LANE = 17;
 const MAX_LABEL_WIDTH = 190;
+const MAX_OUTSIDE_LABELS = 8;
 const DIMMED = 0.13;
 
 /** Operations by client. Processes that replace each other after an unknown outcome share a lane. */
@@ -22,17 +24,22 @@ export class OperationTrack implements Track {
   /** Height of a bar. */
   private readonly thick: number;
   private readonly byLane: readonly Lane[];
+  /** Indexes into `byLane`. A client without operations, as in a shrunk run, gets no lane. */
+  private readonly laneOfClient: readonly number[];
   private readonly operations: OperationColumns;
 
   /** @param room the height that is left for the track */
   constructor(view: RunView, room: number) {
     this.operations = view.operations;
-    this.lane = Math.max(4, Math.min(20, Math.max(MIN_HEIGHT, Math.min(MAX_HEIGHT, room - 10)) / view.lanes));
-    this.thick = Math.round(this.lane - Math.min(4, this.lane * 0.3));
-    this.height = this.lane * view.lanes + 10;
     const rows = Array.from({ length: view.lanes }, (): number[] => []);
     for (const [row, process] of view.operations.process.entries()) rows[process % view.lanes]?.push(row);
-    this.byLane = rows.map((each) => new Lane(each, view.operations));
+    const used = rows.filter(({ length }) => length > 0);
+    this.byLane = used.map((each) => new Lane(each, view.operations));
+    this.laneOfClient = rows.map((each) => used.indexOf(each));
+    const plotHeight = Math.max(MIN_HEIGHT, Math.min(MAX_HEIGHT, room - 2 * PADDING));
+    this.lane = Math.max(4, Math.min(22, plotHeight / used.length));
+    this.thick = Math.round(this.lane - Math.min(5, this.lane * 0.3));
+    this.height = this.lane * used.length + 2 * PADDING;
   }
 
   draw(frame: Frame): void {
@@ -61,7 +68,8 @@ export class OperationTrack implements Track {
 
   /** The y coordinate of an operation's bar. */
   topOf(row: number): number {
-    return 5 + Math.round(((this.operations.process[row] ?? 0) % this.byLane.length) * this.lane);
+    const client = (this.operations.process[row] ?? 0) % this.laneOfClient.length;
+    return PADDING + Math.round((this.laneOfClient[client] ?? 0) * this.lane);
   }
 
   /** Labels the operations that matter most. If a bar is too small for its label, the label goes beside the bar. */
@@ -74,20 +82,35 @@ export class OperationTrack implements Track {
       const fits = this.lane >= LABELLED_LANE && length <= width - 8;
       if (fits) this.labelInside(frame, row);
       labels.reserve(from, width, y);
-      return fits ? [] : [{ text, length, y, sides: [from + width + 7, from - length - 7], from }];
+      return fits ? [] : [{ row, text, length, y, from, width }];
     });
-    for (const { text, length, y, sides, from } of outside) {
-      const x = Math.min(from, right - length);
-      const spot = [...sides.map((side) => ({ x: side, y })), { x, y: y - 15 }, { x, y: y + 15 }].find(
-        (at) =>
-          at.x >= left && at.x <= right - length && at.y > 9 && at.y < this.height && labels.isFree(at.x, length, at.y),
-      );
+    for (const { row, text, length, y, from, width } of outside.slice(0, MAX_OUTSIDE_LABELS)) {
+      const centred = Math.round(Math.max(left, Math.min(from + (width - length) / 2, right - length)));
+      const lift = Math.max(12, this.thick / 2 + 10);
+      const spots = [
+        { x: from + width + 7, y },
+        { x: from - length - 7, y },
+        { x: centred, y: y - lift },
+        { x: centred, y: y + lift },
+      ]
+        .filter((at) => at.x >= left && at.x <= right - length + 1 && at.y > 9 && at.y < this.height)
+        .filter((at) => labels.isFree(at.x, length, at.y));
+      const spot = spots.find((at) => !this.hasBars(frame, at.x, length, at.y - 4)) ?? spots[0];
       if (!spot) continue;
-      context.fillStyle = palette.color('panel');
+      context.fillStyle = palette.color(frame.scene.forcing.has(row) ? 'invalid-tint' : 'selected');
       context.fillRect(spot.x - 3, spot.y - 11, length + 6, 14);
       context.fillStyle = palette.color('ink');
       labels.write(text, spot.x, spot.y);
     }
+  }
+
+  /** Whether a label at this position would cover an operation. */
+  private hasBars({ scene: { viewport }, left, right }: Frame, x: number, width: number, y: number): boolean {
+    const timeAt = (at: number) => viewport.fromUs + ((at - left) / (right - left)) * viewport.spanUs;
+    return (
+      this.byLane[Math.floor((y - PADDING) / this.lane)]?.isBusy({ fromUs: timeAt(x), toUs: timeAt(x + width) }) ??
+      false
+    );
   }
 
   private labelInside(frame: Frame, row: number): void {
@@ -101,7 +124,7 @@ export class OperationTrack implements Track {
   /** @returns the rows of the operations that were drawn one by one */
   private drawLane(frame: Frame, lane: Lane, index: number): number[] {
     const { context, palette, scene, left, right } = frame;
-    const top = 5 + index * this.lane;
+    const top = PADDING + index * this.lane;
     const { wide, narrow } = lane.bars(scene.viewport, right - left, scene.dimmed);
     for (const row of wide) this.drawBar(frame, row, outcomeOf(this.operations, row));
     narrow.draw(
@@ -161,7 +184,7 @@ export class OperationTrack implements Track {
   }
 
   hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>): Hit | undefined {
-    const index = Math.floor((y - 5) / this.lane);
+    const index = Math.floor((y - PADDING) / this.lane);
     let best: number | undefined;
     let nearest = 5;
     for (const row of this.byLane[index]?.rows ?? []) {

@@ -49,10 +49,7 @@ function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): Hit {
   return {
     key: anomalyKey(view, anomaly),
     title: anomaly.title,
-    rows: [
-      ['check', checker],
-      ['kind', anomaly.kind],
-    ],
+    rows: [['found by', `${checker} (${anomaly.kind})`]],
     ...(anomalySpan(view, anomaly, rows) ?? { fromUs: 0, toUs: view.endUs }),
     momentUs,
     operation: rows.find((row) => view.operations.endUs[row] === momentUs),

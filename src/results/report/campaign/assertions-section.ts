@@ -6,9 +6,9 @@ import { ASSERTION_STATES, describeAssertions, stateOf } from '../../words/descr
 import { html, type Markup } from '../page/markup.js';
 
 const COUNTS = [
-  ['wasTrue', 'Runs with true'],
-  ['wasFalse', 'Runs with false'],
-  ['wasExcused', 'Runs with an excuse'],
+  ['wasTrue', 'Runs where true'],
+  ['wasFalse', 'Runs where false'],
+  ['wasExcused', 'Runs not counted'],
 ] as const;
 
 /** What became of each of the program's own assertions, the worst first. */
@@ -25,5 +25,5 @@ function row(tally: AssertionTally): Markup {
   const counts = COUNTS.map(
     ([name, title]) => html`<td class="number" data-label="${title.toLowerCase()}">${grouped(tally[name])}</td>`,
   );
-  return html`<tr><th scope="row">${tally.message}<br><span class="muted">${[tally.type, placeOf(tally)].filter(Boolean).join(', ')}</span></th><td class="nowrap${state === 'broken' ? ' bad' : ''}">${state}</td>${counts}</tr>`;
+  return html`<tr><th scope="row">${tally.message}<br><span class="muted">${[tally.type, placeOf(tally)].filter(Boolean).join(', ')}</span></th><td class="nowrap${state === 'broken' ? ' bad' : ''}">${state === 'excused' ? 'not counted as broken' : state}</td>${counts}</tr>`;
 }

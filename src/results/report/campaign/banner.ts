@@ -18,6 +18,7 @@ import { describeHunted } from '../../words/describe-hunted.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { describeBackends } from '../../words/describe-tested.js';
 import { splitHeadline } from '../../words/headline.js';
+import { plainName } from '../../words/plain-name.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
 import { leadParagraphs, readableTime, systemWords } from '../page/verdict-banner.js';
@@ -81,7 +82,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const all = count(runsIn(tally), 'run');
   const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);
-  if (campaign.profile === BUG_REPLAY) return [`Their schedules were played in ${all}.`, stopped];
+  if (campaign.profile === BUG_REPLAY) return [`Assay replayed the bugs’ schedules in ${all}.`, stopped];
   if (campaign.bugs && verdict === 'invalid')
     return [`${grouped(invalid)} of ${all} found a violation.`, describeKnownRuns(campaign), stopped];
   if (verdict === 'invalid') {
@@ -92,7 +93,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
       // The rest of a run's headline is told with its failure.
       ...(first ? [splitHeadline(first.headline).headline] : []),
       `${grouped(invalid)} of ${all} found a violation.`,
-      ...(first ? [`The first: ${first.title}.`, ...describeReproduced(first, first.headline)] : []),
+      ...(first ? [`The first: ${plainName(first.title)}.`, ...describeReproduced(first, first.headline)] : []),
       describeKnownRuns(campaign),
       campaign.proof && evidence?.summary,
       stopped,
@@ -101,7 +102,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   if (verdict === 'valid') {
     return [
       unknown === 0
-        ? `No violation in ${all}, each with enough evidence to find one.`
+        ? `No violation in ${all}. Each run tested enough to count as valid.`
         : `No violation in ${all}, of which ${grouped(unknown)} ${unknown === 1 ? 'was' : 'were'} inconclusive.`,
       ...describeCampaignCaveats(caveatsOf(campaign)),
       evidence?.summary,
@@ -114,7 +115,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
     const leave = runsIn(open) === 1 ? 'leaves' : 'leave';
     const why = sentences(
       `No violation was found, but ${grouped(runsIn(open))} of ${all} ${leave} the verdict open: ${describeReasons(open)}.`,
-      `The first: ${first.title}.`,
+      `The first: ${plainName(first.title)}.`,
       asSentence(withoutJson(first.summary)),
       stopped,
     );
@@ -122,9 +123,14 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   }
   const isUndecided = finished && campaign.bugs?.news.some((news) => news.verdict === 'unknown');
   if (evidence?.verdict !== 'unknown')
-    return [isUndecided ? `No violation in ${all}, but a bug is undecided.` : 'There is no verdict yet.', stopped];
+    return [
+      isUndecided
+        ? `No violation in ${all}, but Assay could not decide whether a stored bug is fixed.`
+        : 'There is no verdict yet.',
+      stopped,
+    ];
   return [
-    `No violation in ${all}, but together they are too little evidence.`,
+    `No violation in ${all}, but the runs tested too little for a valid verdict.`,
     evidence.summary,
     stopped,
     evidence.wayOut,

@@ -52,7 +52,7 @@ export function bugsSection(bugs: BugsState, heading: string, linkTo: LinkTo, op
     .map(([state, { letter }]) => `${letter}\u00a0${state}`)
     .join(', ');
   return html`<section class="bugs">${STYLE}<h2>${heading}</h2>
-<p class="lede">The folder is <span class="mono">${bugs.folder}</span>.${bugs.news.length > 0 ? ` A strip has one square for each night, the oldest first: ${legend}.` : ''}</p>
+<p class="lede">The bugs are stored in <span class="mono">${bugs.folder}</span>.${bugs.news.length > 0 ? ` Each bug has one square per night, oldest first: ${legend}.` : ''}</p>
 ${shownBugs(bugs).map((news) => bugPart(news, { ...bugs, nights }, linkTo, opensStories))}
 ${unexplained && html`<p>${unexplained}</p>`}
 ${nightsTable(nights, linkTo)}</section>`;
@@ -68,7 +68,7 @@ function bugPart(news: BugNews, bugs: BugsState, linkTo: LinkTo, opensStory: boo
 <p>${headline}${report && html` <a href="${report}">Open the report</a>`}</p>
 <p class="muted">${describeBug(news, bugs).join(' ')}</p>
 <details${opensStory && verdict === 'invalid' ? html` open` : ''}><summary>How it happens</summary><ol class="story">${story.map((step) => html`<li>${step}</li>`)}</ol>
-${command(replay)}${bisect && html`<p class="muted">Git can find the commit that brought it. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${command(bisect)}</details></div>`;
+${command(replay)}${bisect && html`<p class="muted">Git can find the commit that introduced the bug. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${command(bisect)}</details></div>`;
 }
 
 function cell(night: Night, { name, splitFrom = name }: BugNews): Markup {

@@ -27,7 +27,7 @@ export function functionsSection({ functions: coverage }: CampaignRecord): Marku
     .map(([name, own]) => ({ name, own, rank: isInUse(own) ? weightOf(name) : -1 }))
     .sort((left, right) => right.rank - left.rank || left.name.localeCompare(right.name, 'en'));
   const table = html`${gapsTable(gaps.slice(0, MOST.files))}${curve(coverage)}
-<p class="lede">The packages with the largest such gaps come first, and those that hardly ran come last. Open one to see its functions. Those “only under faults” ran in no run before its first fault. Those “perhaps inlined” were never entered, but may have run inside another function.</p>
+<p class="lede">Packages with the most important untested functions come first, and packages that hardly ran come last. Open a package to see its functions. “Only under faults” means that the function never ran before the first fault of a run. “Perhaps inlined” means that Assay saw no call, but the compiler may have inlined the function.</p>
 <table class="stack"><thead><tr><th scope="col">Package</th>${TITLES.map(([, title]) => html`<th scope="col" class="number">${title}</th>`)}</tr></thead>
 <tbody>${packages.map(({ name, own }) => packageRow(name, own))}</tbody></table>`;
   return html`<section id="functions"><h2>Which functions ran</h2><p>${describeGaps(coverage)}</p>
@@ -41,7 +41,7 @@ function gapsTable(gaps: readonly FileGap[]): Markup | undefined {
     const more = never.length > names.length ? `and ${grouped(never.length - names.length)} more` : '';
     return html`<tr><th scope="row">${title}</th><td class="number nowrap" data-label="ran">${grouped(own.filter(hasRun).length)} of ${grouped(own.length)}</td><td>${names}${more}</td></tr>`;
   });
-  return html`<p class="lede">These gaps matter most: the code around them ran, above all in consensus, in storage or under faults.</p>
+  return html`<p class="lede">These functions never ran, although the code around them did. Consensus code, storage code and code that runs under faults come first.</p>
 <table class="stack" style="margin-bottom:18px"><thead><tr><th scope="col">File</th><th scope="col" class="number">Ran</th><th scope="col">Never ran</th></tr></thead><tbody>${rows}</tbody></table>`;
 }
 
@@ -71,7 +71,7 @@ function curve({ functions, durationUs }: FunctionCoverage): Markup | undefined 
     return `${(width * step) / steps},${Math.round(height * (1 - ran / functions.length))}`;
   });
   const lastUs = timesUs.reduce((latest, each) => Math.max(latest, each));
-  const caption = `The functions that had run, from none to all ${grouped(functions.length)}, over ${formatDuration(endUs)} of simulated time. The last new one ran after ${formatDuration(lastUs)}.`;
+  const caption = `How many of the ${grouped(functions.length)} functions had run, over ${formatDuration(endUs)} of simulated time. The last new function ran after ${formatDuration(lastUs)}.`;
   return html`<figure style="margin:0"><svg viewBox="-1 -1 ${width + 2} ${height + 2}" role="img" aria-label="${caption}" style="width:100%;max-width:${width}px" fill="none" stroke="currentColor">
 <rect width="${width}" height="${height}" opacity="0.2"/><polyline points="0,${height} ${points.join(' ')}" stroke-width="2"/></svg>
 <figcaption class="checkfacts">${caption}</figcaption></figure>`;

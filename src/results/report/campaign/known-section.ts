@@ -11,5 +11,5 @@ ${entry.replay && html`<code class="pick">${commandWords(entry.replay)}</code>`}
   );
   if (rows.length === 0) return undefined;
   return html`<section id="known"><h2>Known failures</h2><p class="lede">${describeKnownRuns(campaign)}</p>
-<table class="stack"><thead><tr><th scope="col">Failure, its reason, and the first run with it</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+<table class="stack"><thead><tr><th scope="col">Failure, why it is accepted, and the first run that showed it</th></tr></thead><tbody>${rows}</tbody></table></section>`;
 }

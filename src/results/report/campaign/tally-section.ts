@@ -3,11 +3,12 @@ import type { CampaignRecord, Count } from '../../store/campaign-record.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
 import { describeAvoided } from '../../words/describe-also-found.js';
+import { plainName } from '../../words/plain-name.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
 import { judgedRuns } from './sum-counts.js';
-import { describeUnknownRuns, effectOf, unknownRows } from './unknown-runs.js';
+import { describeEffect, describeUnknownRuns, unknownRows } from './unknown-runs.js';
 
 /** How many reports a row links to at most. */
 const MAX_LINKS = 10;
@@ -20,7 +21,7 @@ export function tallySection(campaign: CampaignRecord): Markup {
   const isPartial = judged > 0 && judged < runsIn(tally);
   const avoided = describeAvoided(campaign);
   return html`<section id="tally"><h2>How the runs ended</h2>
-<p class="lede">${describeTally(tally)}${isPartial ? ` The operations and faults at the top are those of ${count(judged, 'run')} with a verdict.` : ''}${avoided && ` ${avoided}`}</p>
+<p class="lede">${describeTally(tally)}${isPartial ? ` The totals at the top count only the operations and faults of ${count(judged, 'run')} with a verdict.` : ''}${avoided && ` ${avoided}`}</p>
 ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Unknown runs, and the first of them</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 
@@ -29,8 +30,8 @@ function rowOf(row: Count): Markup {
   const links = runIds.slice(0, MAX_LINKS).map((id, index) => html` <a href="${reportOf(id)}">report ${index + 1}</a>`);
   const more = runIds.length > MAX_LINKS ? ` and ${grouped(runIds.length - MAX_LINKS)} more` : '';
   return html`<tr><th scope="row">${describeUnknownRuns(row)}
-${first && html`<div class="checkfacts">${first.title}: ${first.summary}</div>`}
+${first && html`<div class="checkfacts">${plainName(first.title)}: ${first.summary}</div>`}
 ${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
 ${first?.replay && foldedCommand('repeat this run', first.replay)}</th>
-<td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${effectOf(row)}</td></tr>`;
+<td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${describeEffect(row)}</td></tr>`;
 }

@@ -1,6 +1,7 @@
 import { worstVerdict } from '../../../core/contracts/checker.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+import { plainName } from '../../words/plain-name.js';
 import { html, Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictBadge } from '../page/verdict-badge.js';
 import { reportOf } from './report-link.js';
@@ -38,7 +39,7 @@ export function testedSection({ runs }: CampaignRecord): Markup | undefined {
     return html`<tbody>${rows}</tbody>`;
   });
   return html`<section id="matrix">${STYLE}<h2>What was tested</h2>
-<p class="lede">Each cell has the worst verdict and the number of the runs in which that fault took effect. Click it to open a report.</p>
+<p class="lede">Each cell counts the runs in which that fault took effect, and shows their worst verdict. Click a cell to open a report.</p>
 <div class="scroll"><table><thead><tr><th scope="col">Backend</th><th scope="col">Workload</th>${kinds.map((kind) => html`<th scope="col" class="fault"><span>${kind}</span></th>`)}</tr></thead>${bodies}</table></div></section>`;
 }
 
@@ -46,7 +47,7 @@ function cellOf(runs: readonly CampaignRun[]): Markup {
   const verdict = worstVerdict(runs.map((run) => run.verdict));
   const shown = runs.find((run) => run.verdict === verdict);
   if (shown === undefined) return html`<td class="muted" title="Not tested">–</td>`;
-  const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${shown.title}`;
+  const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${plainName(shown.title)}`;
   return html`<td class="${verdict}"><a class="cell" href="${reportOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
 }
 

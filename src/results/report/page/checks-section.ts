@@ -24,7 +24,7 @@ export function checksSection({ run }: RunView): Markup {
   );
   return foldedSection(
     { id: 'checks', title: 'Checks', gist: marks, isOpen: run.verdict === 'unknown' },
-    html`<p class="lede">The run is invalid if a checker finds a violation. Otherwise, it is unknown if one cannot decide. A warning, or a check that had nothing to judge, does not change the verdict.</p>
+    html`<p class="lede">The run is invalid if a checker finds a violation. Otherwise, the run is unknown if a checker cannot decide. “Warning” and “Not checked” do not change the verdict.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No checker gave a verdict, because the run ended too early.</p>`

@@ -26,11 +26,11 @@ export function faultsSection({ faults }: RunView): Markup {
       title: 'Faults',
       gist: `${grouped(faults.length)} injected, ${grouped(effective.length)} took effect`,
     },
-    html`<p class="lede">After each injection and each heal, a probe tests whether it took effect. A fault without an effect does not count as evidence.</p>
+    html`<p class="lede">Assay confirms that each fault took effect, and later that it was healed. A fault that had no effect does not count towards a valid verdict.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No fault was injected.</p>`
-    : html`<table class="stack"><thead><tr><th scope="col">Fault</th><th scope="col">From</th><th scope="col" class="number">Operations<br>acknowledged<br>meanwhile</th><th scope="col">Probe after injection</th><th scope="col">Probe after heal</th></tr></thead>
+    : html`<table class="stack"><thead><tr><th scope="col">Fault</th><th scope="col">From</th><th scope="col" class="number">Operations<br>acknowledged<br>meanwhile</th><th scope="col">Injected</th><th scope="col">Healed</th></tr></thead>
 <tbody>${rows}</tbody></table>`
 }`,
   );

@@ -19,7 +19,7 @@ ${shares.map(
   );
   return foldedSection(
     { id: 'groups', title: 'Groups', gist: count(groups.length, 'Raft group') },
-    html`<p class="lede">Each group is a Raft cluster of its own. The table shows its last leader and term, and for each node how many entries it knows to be committed and how many terms it led.</p>
+    html`<p class="lede">Each group is a separate Raft cluster. The table shows each group’s last leader and term. A node’s column shows its commit index, and in how many terms it was the leader.</p>
 <table class="stack"><thead><tr><th scope="col">Group</th><th scope="col">Leader</th><th scope="col" class="number">Term</th>${nodes.map(
       ({ id }) => html`<th scope="col" class="number">${id}</th>`,
     )}</tr></thead>

@@ -5,7 +5,7 @@ import { html, type Markup } from './markup.js';
 export function knownBug({ name, summary, origin, patch }: NonNullable<RunRecord['mutant']>): Markup {
   const lines = patch.split('\n').map((line) => html`${diffLine(line)}\n`);
   return html`<details class="known-bug"><summary>The known bug <code>${name}</code>: ${summary}</summary>
-<p>Origin: ${origin}. <code>tookEffect()</code> only counts, and returns true.</p>
+<p>Origin: ${origin}. <code>tookEffect()</code> counts how often the bug is triggered, and always returns true.</p>
 <pre tabindex="0" role="group" aria-label="The bug as a diff">${lines}</pre></details>`;
 }
 

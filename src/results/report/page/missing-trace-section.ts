@@ -10,9 +10,9 @@ export function missingTraceSection({ run, traceMissing }: RunView): Markup | un
   const { id, counts, options, replay } = run;
   const wayOut = traitsByName(options.backend).replayable
     ? html`<code>npx --no assay replay ${id}</code> repeats the run from its seed, and writes the trace and a full report.`
-    : html`A run in real time cannot be repeated exactly. This command starts a similar one: <code>${replay}</code>`;
+    : html`A run in real time cannot be repeated exactly. This command starts a similar run: <code>${replay}</code>`;
   return foldedSection(
     { id: 'missing-trace', title: 'Without the trace', gist: 'the trace file of this run was deleted' },
-    html`<p class="lede">The nodes recorded ${grouped(counts.traceEvents)} events, and the checkers judged them. Their file is gone: a certification deletes it after a run in the simulator, unless the run is the first with its violation. So this page takes the nodes’ roles from their answers to status requests, and has no phases of batches and no view changes, if the protocol has any. ${wayOut}</p>`,
+    html`<p class="lede">The nodes recorded ${grouped(counts.traceEvents)} events, and the checkers checked them. The trace file has since been deleted. A certification keeps the trace of a simulated run only if that run is the first to show a violation. Without the trace, this page takes the nodes’ roles from their answers to status requests. The page shows no messages, no phases of batches and no view changes. ${wayOut}</p>`,
   );
 }

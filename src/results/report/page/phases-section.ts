@@ -31,7 +31,7 @@ export function phasesSection({ batchPhases: phases }: RunView): Markup | undefi
   const stretches = phases.stretches.map((stretch, index) => stretchTable(phases, stretch, index, index === open));
   return foldedSection(
     { id: 'phases', title: 'Phases of batches', gist: count(phases.highest, 'sequence number') },
-    html`<p class="lede">How far each replica got with each sequence number, and how long after the first replica accepted it. ${
+    html`<p class="lede">Each cell shows the last phase that a replica reached for a sequence number. Its time counts from when the first replica accepted the batch. ${
       shown < phases.highest
         ? `The tables show ${grouped(shown)} of ${grouped(phases.highest)} sequence numbers: those around notable events.`
         : 'The tables show all sequence numbers.'
@@ -43,7 +43,7 @@ ${stretches}`,
 
 function legend({ turnedUs }: PhasesView): Markup {
   const marks = PHASES.map((phase, index) => html`<span class="p${index + 1}"><i class="bar"></i>${phase}</span>`);
-  const traitor = html`<span class="turned"><i class="swatch"></i>reported by a traitor, so not evidence</span>`;
+  const traitor = html`<span class="turned"><i class="swatch"></i>reported by a traitor, so not trusted</span>`;
   return html`<p class="phase-legend">${marks}<span class="p0"><i class="bar"></i>received by state transfer</span>${Object.keys(turnedUs).length > 0 ? traitor : undefined}</p>`;
 }
 

@@ -20,7 +20,7 @@ export function runFactsSection({ run }: RunView): Markup {
       'Load',
       `${count(options.concurrency, 'client process', 'client processes')}, ${grouped(options.rate)} operations a second for ${durationOf(options.timeLimitMs)}, timeout ${durationOf(options.operationTimeoutMs)}`,
     ],
-    ['Duration', `${formatDuration(run.durationUs)}; the harness took ${durationOf(run.wallMs)} of real time`],
+    ['Duration', `${formatDuration(run.durationUs)}; Assay took ${durationOf(run.wallMs)} of real time`],
     ['Recovery deadline', durationOf(options.recoveryMs)],
     ['Time limit of each checker', durationOf(options.checkBudgetMs)],
     ['Seed', String(options.seed)],

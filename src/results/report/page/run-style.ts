@@ -5,6 +5,7 @@ main > section { grid-column: 2; margin: 0; padding: 22px 0 10px; }
 button.show { min-height: 24px; padding: 0 6px; border: 0; background: none; color: var(--accent); }
 button.show:hover { text-decoration: underline; }
 .mini svg.narrow { display: none; max-width: 520px; }
+footer.column { padding-block: 16px 24px; }
 main > .folded { padding: 0; }
 .fold > summary { padding: 10px 0; cursor: pointer; }
 .fold > summary h2 { display: inline-block; min-width: 270px; margin: 0 8px 0 4px; font-size: 16px; }
@@ -31,7 +32,8 @@ main > .folded { padding: 0; }
 .events h3 { padding: 7px 12px; background: var(--faint); }
 .events button { display: flex; gap: 8px; width: 100%; min-height: 26px; padding: 5px 10px; border: 0; border-radius: 0; font: inherit; text-align: left; }
 .events span { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; overflow-wrap: anywhere; }
-.events small { color: var(--muted); font-size: 11.5px; }
+.events .nested { padding-left: 24px; }
+.events small { margin-right: 3px; color: var(--muted); font-size: 11.5px; }
 .events i { flex: none; width: 18px; height: 18px; border-radius: 50%; background: var(--faint); font: 600 10.5px/18px var(--sans); text-align: center; }
 .events .anomaly i { border-radius: 4px; background: var(--invalid); color: var(--panel); }
 .events .fault i { border-radius: 3px; background: var(--cut); transform: scale(0.5) rotate(45deg); }
@@ -39,7 +41,6 @@ main > .folded { padding: 0; }
 
 .instrument { grid-area: stage; display: flex; flex-direction: column; }
 .tracks { position: relative; flex: 1 1 0; overflow: hidden auto; }
-.tracks canvas:focus-visible { outline-offset: -2px; }
 .instrument canvas { display: block; width: 100%; touch-action: pan-y; cursor: crosshair; }
 .instrument canvas.overview { flex: none; border-bottom: 1px solid var(--line); cursor: ew-resize; touch-action: none; }
 .legend { display: flex; flex-wrap: wrap; gap: 2px 16px; padding: 8px 12px 0; font-size: 12px; color: var(--muted); }
@@ -59,7 +60,9 @@ main > .folded { padding: 0; }
 .inspector .replay { width: auto; color: var(--ink); }
 .inspector .replay code { flex: 1; padding: 4px 8px; font-size: 11px; white-space: pre-wrap; }
 .inspector .replay button { min-width: 56px; min-height: 24px; padding: 0 6px; font-size: 12px; }
-.pinned { height: 118px; padding: 7px 12px 4px; overflow-y: auto; overflow-wrap: anywhere; }
+/* A fixed height keeps a list still while the reader steps through it. */
+.inspector:has(.choosing) .pinned { height: 132px; }
+.pinned { min-height: 46px; max-height: 132px; padding: 7px 12px 4px; overflow-y: auto; overflow-wrap: anywhere; }
 .debug .replay { margin: 4px 12px 2px; }
 .nodes { max-height: 160px; padding: 4px 12px 6px; overflow: auto; }
 .nodes :is(th, td) { padding: 1px 12px 1px 0; border: 0; font-size: 12px; }
@@ -102,7 +105,9 @@ main > .folded { padding: 0; }
   .viewer h2 { position: absolute; left: -9999px; }
   .events { max-height: 9svh; }
   .inspector { border-left: 0; border-top: 1px solid var(--line); }
-  .pinned { height: 44px; }
+  .pinned { max-height: 46px; }
+  .lines.long ol { height: 132px; }
+  .states .held { max-width: 38vw; }
   .nodes { max-height: 13svh; }
   .keys, .toolbar .pan, .instrument canvas.overview { display: none; }
 }

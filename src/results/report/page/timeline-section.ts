@@ -16,10 +16,10 @@ export function timelineNotesSection(view: RunView): Markup {
   const asTraitor = traitors.length > 0 ? ', its time as a traitor' : '';
   const ofTwins =
     twins.length > 0
-      ? ' A twin has a row below its node, and the other nodes show which of the two they heard. That node’s role and progress may come from either.'
+      ? ' A twin has a row below its node, and the rows of the other nodes show which copy they heard. The role and progress of a node with a twin may come from either copy.'
       : '';
   const guessed = words.areGuesses
-    ? ' The nodes report no roles, so Assay guesses them from the messages. It may mistake a candidate for a leader; no check relies on the guess.'
+    ? ' The nodes report no roles, so Assay guesses them from the messages. Assay may mistake a candidate for a leader. No check relies on the guess.'
     : '';
   const gist = [
     'what the rows show',
@@ -30,7 +30,7 @@ export function timelineNotesSection(view: RunView): Markup {
     { id: 'timeline-notes', title: 'About the timeline', gist: enumerated(gist) },
     html`<p class="lede">The rows show the faults, each node’s role and ${words.term}${asTraitor}, and the clients’ operations. The charts show latency, each node’s progress (${words.progress}) and the operation rate. The background is shaded while a fault is active.${ofTwins}${guessed}</p>
 ${omissions.length > 0 ? html`<div class="omissions" id="omissions"><p><b>Not shown here:</b></p><ul>${omissions.map((each) => html`<li>${each}.</li>`)}</ul></div>` : undefined}
-${notes.length > 0 ? html`<details class="more"><summary>${count(notes.length, 'note')} about the course of the run</summary><ul>${notes.map(({ timeUs, text }) => html`<li><span class="mono">${formatTime(timeUs, 10_000)}</span> ${text}</li>`)}</ul></details>` : undefined}`,
+${notes.length > 0 ? html`<details class="more"><summary>${count(notes.length, 'note')} that Assay made during the run</summary><ul>${notes.map(({ timeUs, text }) => html`<li><span class="mono">${formatTime(timeUs, 10_000)}</span> ${text}</li>`)}</ul></details>` : undefined}`,
   );
 }
 
@@ -47,7 +47,7 @@ export function latencySection({ latency }: RunView): Markup | undefined {
   );
   return foldedSection(
     { id: 'latency', title: 'Latency', gist: `median ${formatDuration(first.p50Us)} (${first.title})` },
-    html`<p class="lede">Measured from the time at which an operation was due, so that waiting for a free client counts.</p>
+    html`<p class="lede">Latency is measured from the time for which an operation was scheduled, so it includes any wait for a free client.</p>
 <table class="stack"><thead><tr><th scope="col">Outcome</th><th scope="col" class="number">Operations</th><th scope="col" class="number">Median</th><th scope="col" class="number">95 %</th><th scope="col" class="number">99 %</th><th scope="col" class="number">Maximum</th></tr></thead>
 <tbody>${rows}</tbody></table>`,
   );

@@ -33,7 +33,7 @@ function scriptedTable(traitors: readonly TraitorPeriod[], endUs: number): Marku
 ${timeCells({ fromUs, toUs }, endUs)}
 <td class="number" data-label="misdeeds">${grouped(misdeeds)}</td></tr>`,
   );
-  return html`<p class="lede">The Byzantine fault made these nodes break the protocol. A misdeed is a message that the traitor changed, added or withheld, as counted by the traitor itself. What a node reports after it became a traitor does not count as evidence.</p>
+  return html`<p class="lede">The Byzantine fault made these nodes break the protocol. A misdeed is a message that the traitor changed, added or withheld, as counted by the traitor itself. Assay does not trust what a node reports after it becomes a traitor.</p>
 <table class="stack"><thead><tr><th scope="col">Node</th><th scope="col">Behaviour</th><th scope="col">Against</th><th scope="col">From</th><th scope="col">To</th><th scope="col" class="number">Misdeeds</th></tr></thead>
 <tbody>${rows}</tbody></table>`;
 }
@@ -46,12 +46,12 @@ function twinsTable({ twins, endUs }: RunView): Markup {
 <td data-label="heard ${life.node}">${sides.withOriginal.join(' ') || 'no node'}</td>
 <td data-label="heard ${twinOf(life.node)}">${sides.withTwin.join(' ') || 'no node'}</td>
 ${timeCells(sides, endUs)}
-<td data-label="probe">${describeFindings(life, sides)}</td></tr>`,
+<td data-label="observed">${describeFindings(life, sides)}</td></tr>`,
     ),
   );
   return html`<h3>Twins</h3>
-<p class="lede">A twin is a second copy of a node, with its name and keys, that starts from a copy of its disk. Both follow the protocol, but each other node hears only one of them. Twins of several nodes hear each other, and so do the originals. What a node reports after it got a twin does not count as evidence.</p>
-<table class="stack"><thead><tr><th scope="col">Twins</th><th scope="col">Heard the original</th><th scope="col">Heard the twin</th><th scope="col">From</th><th scope="col">To</th><th scope="col">Probe</th></tr></thead>
+<p class="lede">A twin is a second copy of a node, with the same name and keys. It starts from a copy of the node’s disk. Both copies follow the protocol, but each other node hears only one of them. Twins of several nodes hear each other, and so do the originals. Assay does not trust what a node reports after it gets a twin.</p>
+<table class="stack"><thead><tr><th scope="col">Twins</th><th scope="col">Heard the original</th><th scope="col">Heard the twin</th><th scope="col">From</th><th scope="col">To</th><th scope="col">Observed</th></tr></thead>
 <tbody>${rows}</tbody></table>`;
 }
 
@@ -64,7 +64,7 @@ function amnesiaTable(periods: readonly TraitorPeriod[]): Markup {
 <td data-label="effect">${describeDeeds(period)}</td></tr>`,
   );
   return html`<h3>Amnesia</h3>
-<p class="lede">A node with amnesia restarts from an older copy of its disk, and so forgets what it has promised since. What it reports then does not count as evidence.</p>
+<p class="lede">A node with amnesia restarts from an older copy of its disk, and so forgets what it has promised since. Assay does not trust what the node reports after that restart.</p>
 <table class="stack"><thead><tr><th scope="col">Node</th><th scope="col">Disk copied</th><th scope="col">Restarted from the copy</th><th scope="col">Effect</th></tr></thead>
 <tbody>${rows}</tbody></table>`;
 }

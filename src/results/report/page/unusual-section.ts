@@ -44,7 +44,7 @@ function comparison(unusual: Unusual, page: Page = {}): Markup {
     unusual.more > 0 ? html`<p class="checkfacts">${grouped(unusual.more)} more are left out.</p>` : undefined;
   return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, page)}
 ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
-${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'sign that says', 'signs that say')} little</summary>${table(doubtful, unusual, page)}${more}</details>` : more}`;
+${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'weaker sign')}</summary>${table(doubtful, unusual, page)}${more}</details>` : more}`;
 }
 
 function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTimeline }: Page): Markup | undefined {
@@ -56,7 +56,7 @@ function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTime
 <th scope="row" style="font-weight:400">${sign.kind === 'line' ? line(sign) : entry(sign)}</th>
 <td>${describeRarity(sign, unusual)}${doubt && html`<div class="checkfacts">${doubt}</div>`}${command && html`<div><button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button></div>`}</td></tr>`;
   });
-  return html`<table class="stack" style="margin-bottom:14px"><thead><tr><th scope="col">First</th><th scope="col">Node</th><th scope="col">Line or function, before the violation</th><th scope="col" style="width:24%">Seen</th></tr></thead><tbody>${rows}</tbody></table>`;
+  return html`<table class="stack" style="margin-bottom:14px"><thead><tr><th scope="col">First</th><th scope="col">Node</th><th scope="col">Log line or function, before the violation</th><th scope="col" style="width:24%">Seen</th></tr></thead><tbody>${rows}</tbody></table>`;
 }
 
 /** The flags with which `assay debug` stops at the sign. */

@@ -6,7 +6,7 @@ export const VERDICT_WORDS: Readonly<Record<Mark, string>> = {
   valid: 'Valid',
   invalid: 'Invalid',
   unknown: 'Unknown',
-  'not-judged': 'Not judged',
+  'not-judged': 'Not checked',
   warning: 'Warning',
 };
 

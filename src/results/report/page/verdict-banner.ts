@@ -19,7 +19,7 @@ export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true 
 <h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
 ${run.finished ? leadParagraphs(openingOf(run)) : undefined}
 <p class="subject">${systemWords(options.system, options.systemOptions)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${scenarioOf(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
-${run.finished ? undefined : html`<p class="error">The harness stopped before the end of the run, so there is no verdict. This page shows what the harness had recorded; <code>assay check</code> judges that.</p>`}
+${run.finished ? undefined : html`<p class="error">Assay stopped before the end of the run, so there is no verdict. This page shows what Assay had recorded until then. To check the recorded history, run <code>assay check</code>.</p>`}
 ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}
 <dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}

@@ -80,9 +80,7 @@ export class HistorySummary {
   omissions(): string[] {
     return [
       ...this.faults.omissions(),
-      ...(this.traitors.dropped > 0
-        ? [`${this.traitors.dropped} times that nodes were traitors, after the first`]
-        : []),
+      ...(this.traitors.dropped > 0 ? [`${this.traitors.dropped} later periods in which a node was a traitor`] : []),
       ...(this.notesDropped > 0 ? [`${this.notesDropped} notes after the first ${MAX_NOTES}`] : []),
     ];
   }

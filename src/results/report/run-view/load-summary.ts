@@ -6,8 +6,8 @@ type LatencyClass = 'calm' | 'underFault' | 'fail' | 'info';
 
 /** Titles of the latency table's rows, in their order. */
 const LATENCY_TITLES = {
-  calm: 'ok, no fault in force',
-  underFault: 'ok, under a fault',
+  calm: 'ok, with no active fault',
+  underFault: 'ok, during a fault',
   fail: 'fail',
   info: 'info',
 } as const satisfies Record<LatencyClass, string>;

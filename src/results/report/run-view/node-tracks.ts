@@ -96,7 +96,7 @@ export class NodeTracks {
         : []),
       ...(spacingUs > 0
         ? [
-            `steps of the nodes’ progress (${this.words.progress}) that are less than ${Math.ceil(spacingUs / 1000)} ms apart`,
+            `changes in the nodes’ progress (${this.words.progress}) that are less than ${Math.ceil(spacingUs / 1000)} ms apart`,
           ]
         : []),
     ];

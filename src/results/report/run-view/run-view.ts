@@ -135,7 +135,7 @@ export interface RateSeries {
 
 /** Latency of all operations of one class, including those that the page does not show. Accurate to 5 %. */
 export interface LatencySummary {
-  /** "ok, no fault in force" */
+  /** "ok, with no active fault" */
   readonly title: string;
   readonly count: number;
   readonly p50Us: number;

@@ -56,7 +56,7 @@ describe('a report', () => {
     expect(text).toContain('<li>Process 1 wrote 41 to k9');
     for (const operation of ['write k9 41 (n3)', 'write k9 42 (n3)', 'read k9 → 41 (n5)'])
       expect(text).toContain(operation);
-    expect(text).toMatch(/data-jump="\d+,\d+"/);
+    expect(text).toContain('data-select="anomaly-1"');
   });
 
   it('shows the states of the object up to the answer that no order explains', async () => {

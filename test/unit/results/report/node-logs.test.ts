@@ -30,6 +30,7 @@ it('keeps of a long log the lines near the anomaly, and says so', async () => {
   addLog(folder, 'n1', Array(5000).fill('tick'), 1);
   const { lines, omissions } = await readNodeLogs(folder, nodeIds(20), [3000]);
   expect([lines[0]?.timeUs, lines.at(-1)?.timeUs]).toEqual([2500, 3499]);
+  expect(lines.filter(({ isBeforeGap }) => isBeforeGap)).toEqual([lines.at(-1)]);
   expect(omissions[0]).toContain('4,000 of 5,000 lines of nodes/n1.log');
 });
 

@@ -8,6 +8,7 @@ import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { encodeEvent } from '../../../../src/core/history/codec.js';
 import type { CrashEvent } from '../../../../src/core/history/events.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
+import { runArgument } from '../../../../src/results/report/debug-command.js';
 import { storySection } from '../../../../src/results/report/page/story-section.js';
 import { renderView } from '../../../../src/results/report/run-html.js';
 import { buildRunView } from '../../../../src/results/report/run-view/build-run-view.js';
@@ -88,6 +89,16 @@ describe('each step of a story in the page', () => {
     expect(commandsOf({ ...record, options: { ...record.options, backend: 'docker' } })).toEqual([]);
     expect(commandsOf({ ...record, reproduced: false })).toEqual([]);
   });
+});
+
+it.each([
+  ['file:///work/results/run-1/report.html', 'run-1'],
+  ['file:///work/my%20runs/latest/report.html', "'/work/my runs/run-1'"],
+  ['file:///C:/night/run-1/report.html', 'C:/night/run-1'],
+  ['file:///home/me/Downloads/report.html', 'run-1'],
+  ['http://localhost/run-1/report.html', 'run-1'],
+])('the page at %s names its run as %s in commands', (url, argument) => {
+  expect(runArgument('run-1', new URL(url))).toBe(argument);
 });
 
 describe('a headline', () => {

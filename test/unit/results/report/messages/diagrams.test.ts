@@ -50,6 +50,14 @@ it('each kind of anomaly has a diagram with the clients and cuts of its own time
   expect(second).toContain('4.999000 s: n1 to n5, did not arrive');
 });
 
+it('operations of the same client have their labels on separate rows', () => {
+  const operations = { ...view.operations, process: view.operations.process.map(() => 3) };
+  const [, drawing = ''] =
+    anomalySection({ ...view, operations })?.text.match(/aria-label="40 messages.*?<\/svg>/gs) ?? [];
+  const rows = [...drawing.matchAll(/ y="(\d+)"[^>]*>(?:read|write|cas) /g)].map(([, y]) => y);
+  expect(new Set(rows).size).toBe(2);
+});
+
 it('an anomaly is counted as often as it happened, not as it was described', () => {
   expect(anomalySection(view)?.text).toContain('VoteOnce, 2,850 times');
 });
