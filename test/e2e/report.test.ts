@@ -459,15 +459,13 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await page.locator('img').count()).toBe(0);
   });
 
-  nightly(it).each([
-    ['a phone', PHONE],
-    ['a laptop', LAPTOP],
-  ])('fits the width of %s with every verdict', async (_, context) => {
-    for (const verdict of ['valid', 'invalid', 'unknown'] as const) {
-      const { page } = await openRun({ verdict, seconds: 20 }, context);
-      await page.evaluate(expand('.fold'));
-      const [content, screen] = (await page.evaluate('[document.documentElement.scrollWidth, innerWidth]')) as number[];
-      expect(content).toBeLessThanOrEqual(screen ?? 0);
+  nightly(it)('fits the width of a phone and a laptop with every verdict', async () => {
+    for (const screen of [PHONE, LAPTOP]) {
+      for (const verdict of ['valid', 'invalid', 'unknown'] as const) {
+        const { page } = await openRun({ verdict, seconds: 20 }, screen);
+        await page.evaluate(expand('.fold'));
+        expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(screen.viewport.width);
+      }
     }
   });
 

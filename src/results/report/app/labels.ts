@@ -16,7 +16,7 @@ export class Labels {
     const from = x - width * (context.textAlign === 'right' ? 1 : context.textAlign === 'center' ? 0.5 : 0);
     if (!this.isFree(from, width, y)) return;
     this.reserve(from, width, y);
-    context.fillText(text, x, y);
+    context.fillText(text, x, Math.round(y));
   }
 
   isFree(from: number, width: number, y: number): boolean {

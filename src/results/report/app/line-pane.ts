@@ -109,7 +109,10 @@ export class LinePane {
     const panic = this.found.findIndex(({ isPanic, timeUs }) => isPanic && Math.abs(timeUs - momentUs) < NEAR_US / 10);
     this.showFrom((panic >= 0 ? panic : this.split()) - PAGE / 2);
     const [row, share] = panic >= 0 ? [this.rows[panic - this.first], 0.3] : [this.divider, 0.65];
-    list.scrollTop = (row?.offsetTop ?? 0) - list.clientHeight * share;
+    const top = (row?.offsetTop ?? 0) - list.clientHeight * share;
+    // Begin with a whole row, unless that would skip most of a long one.
+    const whole = this.rows.find(({ offsetTop }) => offsetTop >= top)?.offsetTop ?? top;
+    list.scrollTop = whole - top < list.clientHeight / 4 ? whole : top;
   }
 
   private absence(): Absence | undefined {

@@ -9,9 +9,14 @@ export function nodeStatus({ nodes, words, faults, endUs }: RunView, momentUs: n
   // Spans exclude their end, and the last spans end with the run.
   const timeUs = Math.min(momentUs, endUs - 1);
   const active = faults.filter(({ fromUs, toUs }) => fromUs === timeUs || (fromUs < timeUs && timeUs < toUs));
+  // Leave out the columns that the system never reports.
+  const isReported = [
+    nodes.some(({ spans }) => spans.some(({ term }) => term !== undefined)),
+    nodes.some(({ commit }) => commit.index.length > 0),
+  ];
   const rows = nodes.map(({ id, spans, commit }) => {
     const { state = 'unknown', term } = spans.findLast(({ fromUs }) => fromUs <= timeUs) ?? {};
-    const numbers = [term, valueAt(commit.timeUs, commit.index, timeUs)];
+    const numbers = [term, valueAt(commit.timeUs, commit.index, timeUs)].filter((_, at) => isReported[at]);
     const kinds = new Set(active.filter((fault) => fault.nodes.includes(id)).map(({ kind }) => kind));
     const swatch = element('i', { style: `background: var(--${state === 'unknown' ? 'faint' : state})` });
     return element(
@@ -24,12 +29,7 @@ export function nodeStatus({ nodes, words, faults, endUs }: RunView, momentUs: n
     );
   });
   const head = (text: string, style = '') => element('th', { scope: 'col', class: style }, text);
-  const heads = [
-    head('node'),
-    head('role'),
-    head(words.term, 'number'),
-    head(words.progress, 'number'),
-    head('faults'),
-  ];
+  const numbered = [words.term, words.progress].filter((_, at) => isReported[at]).map((text) => head(text, 'number'));
+  const heads = [head('node'), head('role'), ...numbered, head('faults')];
   return element('table', {}, element('thead', {}, element('tr', {}, ...heads)), element('tbody', {}, ...rows));
 }

@@ -10,8 +10,10 @@ const PADDING = 10;
 const MIN_HEIGHT = 120;
 const MAX_HEIGHT = 320;
 /** Bars have labels only in lanes of at least this height. */
-const LABELLED_LANE = 17;
-const MAX_LABEL_WIDTH = 190;
+const LABELLED_LANE = 15;
+const MAX_LABEL_WIDTH = 150;
+/** A label that is cut to this width still says enough, and stays inside its bar. */
+const LEGIBLE_WIDTH = 90;
 const MAX_OUTSIDE_LABELS = 8;
 const DIMMED = 0.13;
 
@@ -38,7 +40,7 @@ export class OperationTrack implements Track {
     this.laneOfClient = rows.map((each) => used.indexOf(each));
     const plotHeight = Math.max(MIN_HEIGHT, Math.min(MAX_HEIGHT, room - 2 * PADDING));
     this.lane = Math.max(4, Math.min(22, plotHeight / used.length));
-    this.thick = Math.round(this.lane - Math.min(5, this.lane * 0.3));
+    this.thick = Math.round(this.lane - this.lane * 0.22);
     this.height = this.lane * used.length + 2 * PADDING;
   }
 
@@ -79,7 +81,7 @@ export class OperationTrack implements Track {
       const { from, top, width } = this.barOf(frame, row);
       const text = fitText(context, textOf(this.operations, row), MAX_LABEL_WIDTH);
       const [length, y] = [context.measureText(text).width, top + this.thick / 2 + 4];
-      const fits = this.lane >= LABELLED_LANE && length <= width - 8;
+      const fits = this.lane >= LABELLED_LANE && Math.min(length, LEGIBLE_WIDTH) <= width - 8;
       if (fits) this.labelInside(frame, row);
       labels.reserve(from, width, y);
       return fits ? [] : [{ row, text, length, y, from, width }];
@@ -95,7 +97,10 @@ export class OperationTrack implements Track {
       ]
         .filter((at) => at.x >= left && at.x <= right - length + 1 && at.y > 9 && at.y < this.height)
         .filter((at) => labels.isFree(at.x, length, at.y));
-      const spot = spots.find((at) => !this.hasBars(frame, at.x, length, at.y - 4)) ?? spots[0];
+      // Only the label of the selected operation may cover other operations.
+      const spot =
+        spots.find((at) => !this.hasBars(frame, at.x, length, at.y - 4)) ??
+        (row === frame.scene.pinned?.operation ? spots[0] : undefined);
       if (!spot) continue;
       context.fillStyle = palette.color(frame.scene.forcing.has(row) ? 'invalid-tint' : 'selected');
       context.fillRect(spot.x - 3, spot.y - 11, length + 6, 14);

@@ -195,6 +195,8 @@ export class Timeline {
     const start = firstFrom(operations, isInView ? momentUs : viewport.fromUs);
     let row = current !== undefined ? current + by : by === 1 ? start : start - 1;
     while (dimmed[row] === 1) row += by;
+    // Wrap around, because the only matches may be on the other side of the selection.
+    if (dimmed[row] === undefined) row = by === 1 ? dimmed.indexOf(0) : dimmed.lastIndexOf(0);
     const invokeUs = operations.invokeUs[row];
     if (invokeUs === undefined) return;
     if (invokeUs < viewport.fromUs || invokeUs > viewport.toUs) {

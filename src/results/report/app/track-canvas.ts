@@ -148,9 +148,9 @@ export class TrackCanvas {
         context.fillRect(0, top + track.height + GAP / 2 - 1, width, 1);
       }
     }
-    this.markMoments(context, palette, left, right);
-    // The cursor goes behind the tracks, so that it crosses out no label.
+    // Vertical lines go behind the tracks, so that they cross out no label.
     context.globalCompositeOperation = 'destination-over';
+    this.markMoments(context, palette, left, right);
     context.fillStyle = palette.color('accent');
     const cursor = Math.round(x(momentOf(scene)));
     if (cursor >= left && cursor <= right) {

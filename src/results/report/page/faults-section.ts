@@ -26,7 +26,7 @@ export function faultsSection({ faults }: RunView): Markup {
       title: 'Faults',
       gist: `${grouped(faults.length)} injected, ${grouped(effective.length)} took effect`,
     },
-    html`<p class="lede">Assay confirms that each fault took effect, and later that it was healed. A fault that had no effect does not count towards a valid verdict.</p>
+    html`<p class="lede">Assay confirms that each fault took effect, and later that it was healed. A fault that changed nothing does not count towards a valid verdict.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No fault was injected.</p>`

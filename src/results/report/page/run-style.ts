@@ -106,7 +106,7 @@ main > .folded { padding: 0; }
   .events { max-height: 9svh; }
   .inspector { border-left: 0; border-top: 1px solid var(--line); }
   .pinned { max-height: 46px; }
-  .lines.long ol { height: 132px; }
+  .lines.long ol { height: clamp(64px, 50svh - 290px, 160px); }
   .states .held { max-width: 38vw; }
   .nodes { max-height: 13svh; }
   .keys, .toolbar .pan, .instrument canvas.overview { display: none; }

@@ -208,7 +208,7 @@ describe('the page of a campaign', () => {
   it('names what a valid campaign did not reach, and says if only that makes a campaign unknown', () => {
     const { href: _, ...campaign } = withReach();
     expect(renderCampaignHtml(campaign)).toContain(
-      'No violation in 1 run, each with enough evidence to find one.</p>\n<p class="lead">Never: split vote.',
+      'No violation in 1 run.</p>\n<p class="lead">Each run tested enough to count as valid. Never: split vote.',
     );
     const unknown = renderCampaignHtml({
       ...campaign,
@@ -216,7 +216,7 @@ describe('the page of a campaign', () => {
       evidence: { verdict: 'unknown', summary: 'Never: split vote.', wayOut: 'Try another seed.' },
     });
     expect(unknown).toContain(
-      'No violation in 1 run, but together they are too little evidence.</p>\n<p class="lead">Never: split vote. Try another seed.',
+      'No violation in 1 run, but the runs tested too little for a valid verdict.</p>\n<p class="lead">Never: split vote. Try another seed.',
     );
   });
 

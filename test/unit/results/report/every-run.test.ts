@@ -69,7 +69,7 @@ describe('repeated, varied and excused runs', () => {
     expect(words).toContain('No violation in 12 runs, of which 4 were inconclusive.');
     expect(words).toContain('runs 12 valid 8 invalid 0 unknown 4');
     expect(words).toMatch(
-      /3 runs with slow service under .* It had excused\. repeat this run again-drawn-excused tolerated in a sample/,
+      /3 runs with slow service under .* It had excused\. repeat this run again-drawn-excused tolerated among randomized runs/,
     );
     expect(words).toMatch(/1 run with too little evidence .* again-replaced-thin-evidence repeated/);
   });

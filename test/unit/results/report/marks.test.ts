@@ -59,12 +59,21 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
 
   it('on the page of a run, where each mark has its own word and shape', () => {
     const badges = [...checksSection({ run } as RunView).text.matchAll(/<svg.*?>(.*?)<\/svg>([\w ]+)/g)];
-    expect(badges.map(([, , word]) => word)).toEqual(['Valid', 'Not judged', 'Warning']);
+    expect(badges.map(([, , word]) => word)).toEqual([
+      '1 valid',
+      '1 not checked',
+      '1 warning',
+      'Valid',
+      'Not checked',
+      'Warning',
+    ]);
     expect(new Set(badges.map(([, shape]) => shape)).size).toBe(3);
   });
 
   it('on the page of a campaign', () => {
-    expect(renderCampaignHtml(campaign)).toMatch(/id="caveats".*>Warning<.*Two masters.*>Not judged<.*Nothing to see/s);
+    expect(renderCampaignHtml(campaign)).toMatch(
+      /id="caveats".*>Warning<.*Two masters.*>Not checked<.*Nothing to see/s,
+    );
   });
 
   it('in JUnit', () => {

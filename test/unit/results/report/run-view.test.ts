@@ -146,7 +146,7 @@ describe('latency', () => {
     const view = await buildRunView(folder);
     expect(view.latency).toEqual([
       {
-        title: 'ok, no fault in force',
+        title: 'ok, with no active fault',
         count: 1,
         p50Us: 4_001_000,
         p95Us: 4_001_000,

@@ -124,7 +124,7 @@ describe('assay serve', () => {
   it('marks an unfinished run, and gives the reason why a broken one cannot be read', async () => {
     const { text } = await get('/');
     expect(text).toContain('Unfinished');
-    expect(text).toContain('still running, or its harness was killed');
+    expect(text).toContain('still running, or Assay was killed');
     expect(text).toMatch(/140300-broken<div class="checkfacts">[^<]*run\.json is not a run record/);
     expect(text).toMatch(/140400-stray<div class="checkfacts">the folder has neither run\.json nor campaign\.json/);
   });
