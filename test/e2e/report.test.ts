@@ -91,7 +91,10 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   }
 
   /** Tests share each report. A detailed one also has messages, and a log line every 10 ms. */
-  async function openRun(sample: SampleOptions & { isDetailed?: true }, screen: Screen = {}): Promise<Opened> {
+  async function openRun(
+    sample: SampleOptions & { seconds: number; isDetailed?: true },
+    screen: Screen = {},
+  ): Promise<Opened> {
     const file = await getOrAdd(reportFiles, JSON.stringify(sample), async () => {
       const { seconds, text = '', isDetailed } = sample;
       const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), sample);
