@@ -9,7 +9,7 @@ export class AxisTrack implements Track {
 
   draw({ context, labels, palette, scene, left, right, x }: Frame): void {
     const { viewport, view } = scene;
-    const marks = ticks(viewport.fromUs, viewport.toUs, Math.max(2, Math.floor((right - left) / 80)));
+    const marks = ticks(viewport.fromUs, viewport.toUs, Math.max(5, Math.floor((right - left) / 80)));
     const step = (marks[1] ?? viewport.toUs) - (marks[0] ?? viewport.fromUs);
     context.font = FONT;
     context.textAlign = 'center';

@@ -22,7 +22,7 @@ export interface Line {
 }
 
 /** Why a pane lacks lines at some moment. `isOmitted` means that `assay report --around` would add them. */
-export interface Absence {
+interface Absence {
   readonly reason: string;
   readonly isOmitted?: boolean;
 }

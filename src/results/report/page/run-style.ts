@@ -105,7 +105,7 @@ main > .folded { padding: 0; }
   .viewer h2 { position: absolute; left: -9999px; }
   .events { max-height: 9svh; }
   .inspector { border-left: 0; border-top: 1px solid var(--line); }
-  .pinned { max-height: 46px; }
+  .pinned { min-height: 43px; max-height: 43px; }
   .lines.long ol { height: clamp(64px, 50svh - 290px, 160px); }
   .states .held { max-width: 38vw; }
   .nodes { max-height: 13svh; }
