@@ -44,8 +44,8 @@ const sharedModules = { isolate: false, unstubEnvs: true };
 const env = { NO_COLOR: '1' };
 const execArgv = [...COMPILER_FLAGS];
 const GIVE_WAY = 'test/support/give-way.ts';
-const UNSTUB = 'test/support/unstub-envs.ts';
-const setupFiles = [GIVE_WAY, UNSTUB, 'test/support/seed-properties.ts'];
+const EACH_FILE = ['test/support/unstub-envs.ts', 'test/support/turn-of-file.ts'];
+const setupFiles = [GIVE_WAY, ...EACH_FILE, 'test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
@@ -92,7 +92,7 @@ export default defineConfig({
           include: ['test/e2e/**/*.test.ts'],
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
-          setupFiles: [GIVE_WAY, UNSTUB],
+          setupFiles: [GIVE_WAY, ...EACH_FILE],
           // These tests must not reach a Docker engine: what the program does depends on whether it finds one.
           env: { ...env, DOCKER_HOST: 'unix:///no/docker.sock', ASSAY_DEBUG: '0' },
           // `quickAssay` loads the built program as Node does.
@@ -108,7 +108,7 @@ export default defineConfig({
           pool: inLanes,
           env,
           execArgv,
-          setupFiles: [UNSTUB, 'test/support/own-scope.ts'],
+          setupFiles: [...EACH_FILE, 'test/support/own-scope.ts'],
           include: DOCKER,
           exclude: LEFT_OUT,
           globalSetup,

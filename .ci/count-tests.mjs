@@ -24,10 +24,12 @@ const failures = testResults
 
 const now = currentTurn();
 let waiting = 0;
-for (const { fullName } of testResults.flatMap(({ assertionResults }) => assertionResults)) {
+for (const { fullName, status } of testResults.flatMap(({ assertionResults }) => assertionResults)) {
   const turns = new Set(fullName.match(/(?<=\[turn )\d(?=\])/g));
   if (turns.size > 1) failures.push(`${fullName}: no commit runs this test, because its suite has another turn`);
-  if (now !== 'all' && [...turns].some((turn) => turn !== now)) waiting++;
+  // A file that changed has run the tests of other turns too.
+  const hasRun = status === 'passed' || status === 'failed';
+  if (now !== 'all' && !hasRun && [...turns].some((turn) => turn !== now)) waiting++;
 }
 
 append('failures', failures.slice(0, 40));

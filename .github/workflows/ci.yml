@@ -24,6 +24,8 @@ jobs:
           - { runner: ubuntu-24.04-arm, node: 24 }
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 2 # the parent shows which test files changed
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}

@@ -2,6 +2,12 @@ import { createHash } from 'node:crypto';
 import { currentTurn, TURNS } from '../../.tooling/turn.mjs';
 
 const TURN = currentTurn();
+let turnOfFile = TURN;
+
+/** Announces the next test file. A file that has changed runs the tests of all turns. */
+export function beginFile({ hasChanged }: { readonly hasChanged: boolean }): void {
+  turnOfFile = hasChanged ? 'all' : TURN;
+}
 
 type Define = (title: string, ...rest: never[]) => void;
 
@@ -14,7 +20,7 @@ interface Definer extends Define {
  * Makes a costly test or suite run at one commit in ten: `inTurn(it)('title', body)`. The title decides which, and ends
  * with `[turn N]`. The cases of `inTurn(it).each(cases)` take consecutive turns. At other commits it is skipped.
  */
-export function inTurn<Given extends Definer>(define: Given, now = TURN): Given {
+export function inTurn<Given extends Definer>(define: Given, now = turnOfFile): Given {
   const at = (turn: number) => (now === 'all' || now === String(turn) ? define : define.skip);
   const one: Define = (title, ...rest) => at(turnOf(title))(`${title} [turn ${turnOf(title)}]`, ...rest);
   const each =
@@ -29,7 +35,7 @@ export function inTurn<Given extends Definer>(define: Given, now = TURN): Given 
 }
 
 /** For variants of one test: `restInTurn(it).each(cases)` runs the first `always` cases at every commit, and the rest in turn. */
-export function restInTurn<Given extends Definer>(define: Given, always = 1, now = TURN): Pick<Given, 'each'> {
+export function restInTurn<Given extends Definer>(define: Given, always = 1, now = turnOfFile): Pick<Given, 'each'> {
   const each =
     (cases: readonly never[]): Define =>
     (...given) => {
