@@ -10,6 +10,7 @@ import { CLASSES } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
 import { REASONS } from '../src/results/verdict/reasons.js';
+import { EFFECT_WORDS } from '../src/results/words/describe-caveats.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
 import { MODELS } from '../src/run/recordings/history-models.js';
 
@@ -79,7 +80,10 @@ function exitCodes(): string {
 }
 
 function reasons(): string {
-  const rows = Object.entries(REASONS).map(([name, { effect, because }]) => `| \`${name}\` | ${effect} | ${because} |`);
+  const rows = Object.entries(REASONS).map(
+    ([name, { effect, because }]) =>
+      `| \`${name}\` | ${effect === 'consequence' ? 'a consequence' : EFFECT_WORDS[effect].toLowerCase()} | ${because} |`,
+  );
   return ['| reason | the finding is | because |', '| --- | --- | --- |', ...rows].join('\n');
 }
 

@@ -86,6 +86,9 @@ export async function performCampaign(
       );
     };
     let search: CampaignRecord | undefined;
+    // The record's time advances only when a run is counted, and so stands still while a failure is shrunk.
+    let beganMs = 0;
+    const soFar = (record: CampaignRecord) => describeSearch(record, told.length, performance.now() - beganMs);
     return perform({
       catalogue,
       store: new ResultsStore(results),
@@ -114,7 +117,7 @@ export async function performCampaign(
       onProgress: (progress, { number, of, title }) =>
         view.update(
           progress,
-          `${search ? `${describeSearch(search, told.length)} · ` : of > 0 ? `${number} of ${of} ` : ''}${plainName(title)} · `,
+          `${search ? `${soFar(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${plainName(title)} · `,
         ),
       onOutlook: view.expect,
       onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
@@ -132,7 +135,8 @@ export async function performCampaign(
       },
       onCounted(record, run) {
         search = record.search && record;
-        if (search) return view.show(describeSearch(search, told.length));
+        beganMs = performance.now() - record.wallMs;
+        if (search) return view.show(soFar(search));
         const { runId, verdict, failure, title, headline } = run;
         // Announce only the first run with each cause. The summary counts the others.
         if (
@@ -173,8 +177,8 @@ async function bugsOf(
 }
 
 /** @param told the violations that have been told. The record lacks those of runs in progress. */
-function describeSearch(record: CampaignRecord, told: number): string {
-  const { tally = [], wallMs, hunt, known } = record;
+function describeSearch(record: CampaignRecord, told: number, wallMs: number): string {
+  const { tally = [], hunt, known } = record;
   const failures = byCause(record).length || told;
   const found = failures > 0 ? `${count(failures, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));

@@ -97,7 +97,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     expect(packing.exitCode, packing.all).toBe(1);
     for (const name of ['keeper', 'start.sh', 'port', 'systems/started.ts', 'lib/races.ts'])
       expect(packing.stdout).toContain(`./${name}\n`);
-    expect(packing.stdout).not.toMatch(/other events|quorum|passwd/);
+    expect(packing.stdout).not.toMatch(/different events|quorum|passwd/);
     expect(
       /(private|path|variable)-secret/.exec(gunzipSync(readFileSync(archive)).toString('latin1'))?.[0],
     ).toBeUndefined();

@@ -132,7 +132,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     const slower = { systemOptions: { ...stored.systemOptions, delay: '1000' } };
     write('slower.json', schedule, slower);
     const plain = await assay('replay', 'slower.json');
-    expect(plain.stdout).not.toContain('other timing');
+    expect(plain.stdout).not.toContain('different timing');
     expect(plain.exitCode).not.toBe(1);
 
     write('other.json', { ...schedule, shows: { rule: 'crash', checker: 'crashes' } }, slower);

@@ -39,7 +39,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
     } else if (language === 'text') {
       for (const part of code.split(/[\n…]/)) expect(withoutNumbers(output)).toContain(withoutNumbers(part));
     } else if (verdict) {
-      expect(output).toMatch(new RegExp(`^(${verdict.toUpperCase()} |${verdict}(: | but for known))`, 'm'));
+      expect(output).toMatch(new RegExp(`^(${verdict.toUpperCase()} |${verdict}(: | except for known))`, 'm'));
       verdicts.push(verdict);
     }
   }
@@ -51,7 +51,7 @@ async function commands(folder: string, lines: string): Promise<string> {
   let output = '';
   for (const line of lines.trim().split('\n')) {
     output = await shell(folder, `${line}\necho "exit code $?"`);
-    const code = /^(INVALID |invalid: )/m.test(output) && !/^valid but for known/m.test(output) ? 1 : 0;
+    const code = /^(INVALID |invalid: )/m.test(output) && !/^valid except for known/m.test(output) ? 1 : 0;
     expect(output, line).toMatch(new RegExp(`exit code ${code}$`));
   }
   return output;

@@ -9,12 +9,13 @@ import { readableTime } from '../../results/report/page/verdict-banner.js';
 import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
+import { plainName } from '../../results/words/plain-name.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
 /** Renders the certificate as plain text, for an email or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
-  const { caveats = [], faults, notTested, runs } = certificate;
+  const { caveats = [], faults, notTested, runs } = withPlainNames(certificate);
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
   const lines = [
@@ -42,11 +43,18 @@ export function renderCertificateText(certificate: Certificate): string {
   return certificate.pages ? printable(lines.join('\n')) : lines.join('\n');
 }
 
+/** A certificate without `pages` keeps the stored names, because its pages are verified by comparing their text. */
+function withPlainNames(certificate: Certificate): Certificate {
+  if (certificate.pages === undefined) return certificate;
+  const runs = certificate.runs.map((run) => ({ ...run, title: plainName(run.title) }));
+  return { ...certificate, runs, notTested: certificate.notTested.map(plainName) };
+}
+
 function caveatLines(caveats: Caveats): string[] {
   const rows = Object.values(caveatRows(caveats)).flat();
   const width = Math.max(...rows.map(({ reason }) => reason.length));
   return rows.map((row) => {
-    const { summary, title, runId = title } = row.example;
+    const { summary, title, runId = plainName(title) } = row.example;
     return `  ${row.reason.padEnd(width)}  ${describeShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
   });
 }
@@ -54,7 +62,7 @@ function caveatLines(caveats: Caveats): string[] {
 /** The certificate as one page without a script. */
 export function renderCertificateHtml(certificate: Certificate): string {
   const word = VERDICT_WORDS[certificate.verdict];
-  const { caveats = [], faults, notTested, runs } = certificate;
+  const { caveats = [], faults, notTested, runs } = withPlainNames(certificate);
   return renderPage({
     isVerbatim: true,
     title: `Certificate: ${certificate.system}, ${word.toLowerCase()}`,

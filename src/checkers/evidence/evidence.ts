@@ -2,6 +2,7 @@ import type { Checker, CheckResult, DoubtReason } from '../../core/contracts/che
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { ENDED_AS_JOB, START_WARNING } from '../../core/history/events.js';
+import { plainEventText } from '../../core/history/plain-event-text.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -285,7 +286,7 @@ class EvidenceChecker implements Checker {
         this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more confirmation')} failed)` : '';
       const what = first.phase === 'inject' ? 'took effect' : 'was healed';
       doubts.push(
-        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${first.probe.detail}${others}`,
+        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${plainEventText(first.probe.detail)}${others}`,
       );
     }
     if (
@@ -320,7 +321,9 @@ class EvidenceChecker implements Checker {
     const dropped = this.options.dropped?.() ?? 0;
     const isSwamped = dropped >= MANY_DROPPED.least && dropped > MANY_DROPPED.times * ok;
     return [
-      ...(this.underFaults.servedNobody ? ['No operation succeeded while a fault was active.'] : []),
+      ...(this.underFaults.servedNobody
+        ? ['No operation succeeded between the start of a fault and the start of its heal.']
+        : []),
       ...(isSwamped
         ? [`${count(dropped, 'operation was', 'operations were')} dropped because every client was busy.`]
         : []),

@@ -1,8 +1,8 @@
-import { isUnrestricted } from '../../campaign/drawing/chosen-nemeses.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { nameOf } from '../../results/verdict/failure.js';
+import { REPLAY_INCONCLUSIVE } from '../../results/verdict/judge.js';
 import { decisiveVerdict } from '../../results/verdict/known.js';
 import { byCause } from '../../results/verdict/sightings.js';
 import { tallyOf } from '../../results/verdict/tally.js';
@@ -49,7 +49,7 @@ function afterViolation(record: CampaignRecord, results: string): Step {
     if (runId === failure.smallest?.runId) return [shrink, shrinkCommand(failure, results, runId)];
     if (failure.story?.isWhole && failure.story.isUnfinished) return [shrink, `npx --no assay shrink ${run}`];
     if (record.backends.every((backend) => traitsByName(backend).replayable))
-      return [`Stop the replay at ${name}, and inspect the nodes.`, debugCommand(failure, results, runId)];
+      return [`Inspect the nodes at the moment of the violation (${name}).`, debugCommand(failure, results, runId)];
   }
   return [`Replay the run, to see whether ${name} occurs again.`, `npx --no assay replay ${run}`];
 }
@@ -63,17 +63,10 @@ function afterUnknown(record: CampaignRecord, results: string): Step | undefined
     const words = systemWords({ system, systemOptions: search?.systemOptions ?? {} });
     return ['Check the adapter step by step.', `npx --no assay doctor ${words} --backend ${backends[0]}`];
   }
-  if (evidence?.wayOut) return [evidence.wayOut];
+  if (evidence?.wayOut && evidence.wayOut !== REPLAY_INCONCLUSIVE) return [evidence.wayOut];
   if (!finished) return undefined;
   if (bugs?.verdict === 'unknown')
     return ['Replay the stored bugs that are still undecided.', `npx --no assay replay ${pathWord(bugs.folder)}`];
-  if (
-    !['pause', 'partition'].some((name) => isUnrestricted(name, search?.nemeses)) &&
-    commonest?.reason === 'thin-evidence'
-  )
-    return [
-      'Add `pause` or `partition`, without options, to the list of nemeses, so that runs can force a leader change.',
-    ];
   const [runId] = commonest?.runIds ?? [];
   const replay = runId ? `npx --no assay replay ${runWord(results, runId)}` : commonest?.first?.replay;
   return replay ? ['Replay an inconclusive run, to see why it has no verdict.', replay] : READ_REPORT;

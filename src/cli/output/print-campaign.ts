@@ -32,6 +32,7 @@ import {
   listedFailures,
   offeredEntries,
 } from '../../results/verdict/known.js';
+import { warningOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
 import { byCause, type CountedFailure } from '../../results/verdict/sightings.js';
@@ -86,7 +87,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const place = { results, verbose, isBrief };
   const verdict = decisiveVerdict(record);
   const offer = `${folder}/${KNOWN_FILE}`;
-  const profile = record.search ? record.profile : `profile ${record.profile}`;
+  const profile = record.search || record.proof ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
   const time = formatDuration(usFromMs(record.wallMs));
   const changes = record.since && describeChanges(record.since);
@@ -213,7 +214,7 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
   const { marked, unjudged } = summarizeCaveats(caveats);
   return [
     ...caveatRows(caveats).warnings.flatMap((row) => [
-      `${verdictWord('warning')}: ${describeShare(row, caveats)}. The first: ${row.example.summary}`,
+      `${verdictWord('warning')}: ${describeShare(row, caveats)}. The first: ${warningOf(row.example.summary)}`,
       record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
     marked !== '' && `${pc.yellow('not counted as violations')}: ${marked}`,

@@ -1,6 +1,6 @@
-import { appendFileSync } from 'node:fs';
-const write = (line) => appendFileSync(process.argv[2] ?? 'trace.ndjson', `${JSON.stringify(line)}\n`);
-const [ids, inFlight] = [['a', 'b', 'c'], []];
+import { openSync, writeSync } from 'node:fs';
+const [ids, inFlight, file] = [['a', 'b', 'c'], [], openSync(process.argv[2] ?? 'trace.ndjson', 'w')];
+const write = (line) => writeSync(file, `${JSON.stringify(line)}\n`);
 const recorded = ['starts', 'roles', 'appends', 'commits', 'sends', 'receives'];
 write({ kind: 'header', format: 'assay-trace/1', protocol: 'raft', nodes: ids, recorded });
 class Node {

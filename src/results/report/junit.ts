@@ -2,6 +2,7 @@ import { count } from '../../core/kernel/count.js';
 import { BUG_REPLAY, type BugsState } from '../store/bugs.js';
 import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
+import { REASON_WORDS } from '../verdict/doubt.js';
 import { nameOf } from '../verdict/failure.js';
 import { leavesOpen } from '../verdict/judge.js';
 import { decisiveVerdict, describeKnown, listedFailures } from '../verdict/known.js';
@@ -175,10 +176,18 @@ function bugCases(bugs: BugsState, campaign: CampaignRecord): OwnCase[] {
   return message ? [...cases, { name: 'each violation has an entry', verdict: 'invalid', message, details }] : cases;
 }
 
+/** CI systems track and mute tests by name, so names keep these words. */
+const REASONS_IN_NAMES = {
+  ...REASON_WORDS,
+  'probe-failed': 'with a failed probe',
+  harness: 'not finished by the harness',
+  spun: 'with a node that spins',
+};
+
 function unknownCase(row: Count): OwnCase {
   const { first } = row;
   return {
-    name: `runs ${describeReason(row)}: ${effectOf(row)}`,
+    name: `runs ${describeReason(row, REASONS_IN_NAMES)}: ${effectOf(row)}`,
     verdict: leavesOpen(row) ? 'unknown' : 'not-judged',
     message: `${describeUnknownRuns(row)}.${first ? ` The first: ${first.title}: ${first.summary}` : ''}`,
     details: first?.replay === undefined ? '' : `replay: ${first.replay}`,

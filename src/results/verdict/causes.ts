@@ -66,6 +66,8 @@ export function brokenRules(runs: readonly CampaignRun[]): string[] {
  * The name of a run's cause. Older records do not store it, so this falls back to the checker that decided the verdict.
  */
 export function causeOf({ cause, checks, verdict }: Omit<CampaignRun, 'runId'>): string {
+  // Older records have another name for this cause.
+  if (cause === 'the harness stopped') return STOPPED;
   return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED;
 }
 

@@ -129,7 +129,7 @@ function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Findin
 /**
  * The cause given for a run that ended early. No checker is named, because the early end is what left them undecided.
  */
-export const STOPPED = 'Assay stopped';
+export const STOPPED = 'an early stop';
 
 /** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
 export function causeNameOf({ verdict, checks, error }: Judged): string | undefined {

@@ -11,7 +11,11 @@ export interface Standard {
   readonly evidence?: CampaignEvidence | undefined;
   /** The minimum share of runs that must be valid. Default: 0. */
   readonly leastValid?: number;
+  /** What the user should do if fewer runs are valid. */
+  readonly wayToMoreValid?: string | undefined;
 }
+
+export const REPLAY_INCONCLUSIVE = 'Replay the first inconclusive run to see what it lacks.';
 
 /**
  * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if
@@ -20,14 +24,14 @@ export interface Standard {
  */
 export function judge(
   tally: Tally,
-  { finished, evidence, leastValid = 0 }: Standard,
+  { finished, evidence, leastValid = 0, wayToMoreValid = REPLAY_INCONCLUSIVE }: Standard,
 ): { readonly verdict: Verdict; readonly evidence: CampaignEvidence | undefined } {
   if (tally.some(({ verdict }) => verdict === 'invalid')) return { verdict: 'invalid', evidence };
   const all = runsIn(tally);
   const valid = runsIn(tally, ({ verdict }) => verdict === 'valid');
   if (valid < leastValid * all) {
     const summary = `Inconclusive: only ${grouped(valid)} of ${count(all, 'run')} could show that the system is valid, and ${Math.round(100 * leastValid)} % are needed. The others: ${describeReasons(tally)}.`;
-    const wayOut = ['Replay the first inconclusive run to see what it lacks.', evidence?.wayOut ?? []].flat().join(' ');
+    const wayOut = [wayToMoreValid, evidence?.wayOut ?? []].flat().join(' ');
     return {
       verdict: 'unknown',
       evidence: { verdict: 'unknown', summary: `${summary} ${evidence?.summary ?? ''}`.trim(), wayOut },

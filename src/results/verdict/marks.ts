@@ -22,12 +22,17 @@ export function markOf({ verdict, caveat, summary }: Omit<Check, 'checker'>): Ma
   return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
 }
 
+/** The summary of a check that warns, without the figures that the evidence check puts before its warnings. */
+export function warningOf(summary: string): string {
+  return summary.replace(/^Evidence: .*?\. /, '');
+}
+
 /** What a valid verdict does not cover: "Warning from reported-status: …", "Not checked, or only in part: catch-up." */
 export function describeCaveats(checks: readonly Check[]): string[] {
   const having = (mark: Mark) => checks.filter((check) => markOf(check) === mark);
   const unjudged = having('not-judged').map(({ checker }) => checker);
   return [
-    ...having('warning').map(({ checker, summary }) => `Warning from ${checker}: ${summary}`),
+    ...having('warning').map(({ checker, summary }) => `Warning from ${checker}: ${warningOf(summary)}`),
     ...(unjudged.length > 0 ? [`Not checked, or only in part: ${enumerated(unjudged)}.`] : []),
   ];
 }

@@ -40,7 +40,7 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
     excused.length > 0 &&
       `Not counted as violations where they only reported an injected disk error: ${named(excused)}.`,
     all.length >= MOST_ASSERTIONS &&
-      'The list of assertions is full, so only broken assertions are still added. Keep changing values out of assertion messages.',
+      'The list of assertions is full, so only broken assertions are still added. Do not put variable values into assertion messages.',
     undeclared > 0 &&
       `The program does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot know of others that were never reached.`,
   ]

@@ -5,7 +5,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
 import { type Effect, REASONS } from '../verdict/reasons.js';
 
-const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
+export const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
   excused: 'Not counted as a violation',
   unproven: 'Unproven',
   doubted: 'Inconclusive',

@@ -29,7 +29,7 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
           `A fault skipped a node ${count(search.spared, 'time')}, because the run already had the maximum number of faulty nodes.`,
         ]
       : []),
-    ...(classics ? [describeClassics(classics)] : []),
+    ...(classics ? [describeClassics(classics, whyImpossible(search))] : []),
     ...(commands && !isOwn ? describeRun(commands) : []),
   ];
 }
@@ -48,12 +48,18 @@ function describeRun({ counts, closed }: NonNullable<HuntState['commands']>): st
   ];
 }
 
-function describeClassics({ unplayed, impossible, completed }: ClassicsState): string {
+/** The record does not say whether a flag or the cluster has ruled a scenario out. */
+function whyImpossible({ nemeses, without }: NonNullable<CampaignRecord['search']>): string {
+  const flags = [...(nemeses ? ['--nemesis'] : []), ...(without?.length ? ['--without'] : [])];
+  return flags.length > 0 ? `left out by ${flags.join(' or ')}, or not supported` : 'not possible here';
+}
+
+function describeClassics({ unplayed, impossible, completed }: ClassicsState, whyNot: string): string {
   const when = completed ? ` by run ${completed.run}, after ${formatDuration(usFromMs(completed.wallMs))}` : '';
   if (unplayed.length === 0) return `All standard fault scenarios ran${when}.`;
   const reasons = [
     [unplayed.filter((name) => !impossible.includes(name)), 'not reached, or without effect'],
-    [unplayed.filter((name) => impossible.includes(name)), 'not possible here'],
+    [unplayed.filter((name) => impossible.includes(name)), whyNot],
   ] as const;
   const parts = reasons.flatMap(([names, why]) =>
     names.length > 0 ? `${names.map(plainName).join(', ')} (${why})` : [],

@@ -22,7 +22,7 @@ export function faultSources(
 ): string[] {
   if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
   const episodes = episodesIn({ nemeses });
-  const parts = episodes > 0 ? count(episodes, 'episode') : 'sequences';
+  const parts = episodes > 0 ? count(episodes, 'episode') : 'scripted scenarios';
   if (hasSequences({ nemeses })) return [`${parts} of ${enumerated([...new Set(nemeses.map(({ name }) => name))])}`];
   return nemeses.map(({ name, options }) => describe(name, options));
 }

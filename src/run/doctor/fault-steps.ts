@@ -1,5 +1,6 @@
 import type { Client } from '../../core/contracts/system.js';
 import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
+import { plainEventText } from '../../core/history/plain-event-text.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { allLinks, type Fault } from '../../core/ports/faults.js';
 import { holds, readBack, wrong } from './operation-steps.js';
@@ -152,7 +153,10 @@ async function updateUnder(
   if (breach) return wrong(breach, '');
   const probe = [injected.probe, healed].find(({ confirmed }) => !confirmed);
   if (probe)
-    return failed(`the fault or its end was not confirmed: ${probe.detail}`, 'Check that `status` asks the node.');
+    return failed(
+      `the fault or its end was not confirmed: ${plainEventText(probe.detail)}`,
+      'Check that `status` asks the node.',
+    );
   const after = await patient.repeat(() => patient.update());
   if (after.answer.type !== 'ok') return wrong(after, NOT_SERVING);
   return judge([...calls.values()]) ?? ok(`${when}, ${describeEach(calls)}`);

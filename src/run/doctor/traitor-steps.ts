@@ -1,4 +1,5 @@
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
+import { plainEventText } from '../../core/history/plain-event-text.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { wrong } from './operation-steps.js';
 import type { Patient } from './patient.js';
@@ -44,7 +45,10 @@ export async function tryTwin(patient: Patient, whyNot: string | undefined): Pro
   const update = await patient.repeat(() => patient.update());
   await twin.undo();
   if (!twin.probe.confirmed)
-    return failed(twin.probe.detail, 'A second copy must start with the same `command`, from a copy of the disk.');
+    return failed(
+      plainEventText(twin.probe.detail),
+      'A second copy must start with the same `command`, from a copy of the disk.',
+    );
   if (update.answer.type !== 'ok')
     return wrong(update, `The cluster did not serve while ${nodes} had a twin. Let the client ask several nodes.`);
   const hasDigests = system.stateDigest !== undefined || (await cluster.status(against[0] ?? '')).applied !== undefined;

@@ -117,7 +117,7 @@ export class SdkReports {
         `The adapter sets ${enumerated([...redirected])}, so what is written there was not checked.`,
       unreadable.count > 0 && `${count(unreadable.count, 'line')} could not be read. First ${unreadable.first}`,
       leftOut > 0 &&
-        `${count(leftOut, 'line')} of further assertions could not be recorded: keep changing values out of assertion messages.`,
+        `${count(leftOut, 'line')} of further assertions could not be recorded: do not put variable values into assertion messages.`,
     ].filter((remark) => remark !== false);
   }
 

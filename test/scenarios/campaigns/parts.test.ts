@@ -104,7 +104,7 @@ it('a campaign whose clusters cannot start blames no checker', async () => {
   const small = await smallEnvironment();
   const backends = new Map([['sim', { ...simBackend, start: () => Promise.reject(new Error('no image')) }]]);
   const { record } = await certify(SMALL, { ...small, catalogue: { ...small.catalogue, backends } });
-  expect(causesOf(record.runs).map(({ name }) => name)).toEqual(['Assay stopped']);
+  expect(causesOf(record.runs).map(({ name }) => name)).toEqual(['an early stop']);
 });
 
 it('a campaign whose varied runs another version drew continues, keeps its plan, and says so', async () => {

@@ -164,7 +164,7 @@ describe('replicas of PBFT that answer no client', () => {
     const record = await runOf(mute('n1'), { nodes: 4, rate: 20 });
     expect([record.verdict, checkOf(record, 'at-rest')]).toMatchObject([
       'valid',
-      { caveat: 'warning', summary: expect.stringContaining('n1 did not answer a single client') },
+      { caveat: 'warning', summary: expect.stringContaining('n1 did not answer the only active client') },
     ]);
   });
 
@@ -289,7 +289,7 @@ describe('a run whose cluster hardly served', () => {
     const evidence = checkOf(await runOf(raft, { timeLimitMs: 5000, rate: 20, schedule: { faults } }), 'evidence');
     expect(evidence).toMatchObject({
       caveat: 'warning',
-      summary: expect.stringContaining('No operation succeeded while'),
+      summary: expect.stringContaining('No operation succeeded between'),
     });
   });
 

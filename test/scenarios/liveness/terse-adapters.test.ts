@@ -57,7 +57,7 @@ describe('a correct cluster whose adapter declares only electionMs', () => {
     const record = await runOf(system, options);
     expect([record.verdict, checkOf(record, 'at-rest')], record.narrative.join(' ')).toMatchObject([
       'valid',
-      { caveat: 'warning', summary: expect.stringContaining('did not answer a single client') },
+      { caveat: 'warning', summary: expect.stringContaining('did not answer the only active client') },
     ]);
   });
 });

@@ -85,7 +85,7 @@ describe('a fault that is never healed', () => {
       [4, 5, { kind: 'kill', nodes: ['n3'] }],
     ]);
     expect(record.verdict).toBe('unknown');
-    expect(summaryOf(record, 'evidence')).toMatch(/the harness gave up after .*; n3 was not added and keeps its data/);
+    expect(summaryOf(record, 'evidence')).toMatch(/Assay gave up after .*; n3 was not added and keeps its data/);
     expect(summaryOf(record, 'availability')).toBe(
       'The cluster did not recover, but it had no quorum: Assay never healed the cut fault of schedule.',
     );

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { plainEventText } from '../../../src/core/history/plain-event-text.js';
+import { warningOf } from '../../../src/results/verdict/marks.js';
 import { plainName } from '../../../src/results/words/plain-name.js';
 
 it.each([
@@ -8,4 +10,9 @@ it.each([
   ['calibration × kill (sim)', 'calibration × kill (sim)'],
 ])('the stored name "%s" is shown as "%s"', (stored, shown) => {
   expect(plainName(stored)).toBe(shown);
+});
+
+it('recorded texts are shown in plain words, and warnings without the figures of the evidence', () => {
+  expect(plainEventText('no add (the harness gave up after 1.00 s)')).toBe('no add (Assay gave up after 1.00 s)');
+  expect(warningOf('Evidence: 10 acknowledged operations. n1 was slow. So was n2.')).toBe('n1 was slow. So was n2.');
 });

@@ -8,6 +8,7 @@ import type { CampaignEvidence, CampaignRecord } from '../../../results/store/ca
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { runsIn } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
+import { isUnrestricted } from '../../drawing/chosen-nemeses.js';
 import { mergeClassics } from '../../drawing/classics.js';
 import type { Rules } from '../../strategy.js';
 import { huntFileOf } from './hunt-file.js';
@@ -28,12 +29,18 @@ export const HUNT_RULES: Rules = {
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
-    // operations succeed, by design. With `--nemesis`, a run may lack the last resort that would complete its evidence.
-    const leastValid = (state?.timing && state.programHash === undefined) || search?.nemeses ? 0.3 : 0.5;
+    // operations succeed, by design.
+    const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
     const hasFailed = record.bugs ? hasUnacceptedBug(record.bugs) : record.failures?.length;
-    const lack = finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record)) : undefined;
+    const lack =
+      finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record) ?? neverInjected(record)) : undefined;
     const evidence = lack && { ...lack, summary: `${lack.summary} ${summary}` };
-    return { finished, leastValid, evidence: evidence ?? { verdict: 'valid', summary } };
+    return {
+      finished,
+      leastValid,
+      wayToMoreValid: adviceOnNemeses(record),
+      evidence: evidence ?? { verdict: 'valid', summary },
+    };
   },
   merge(shards) {
     const states = shards.flatMap(({ hunt: state }) => state ?? []);
@@ -104,6 +111,25 @@ function neverClosed({ hunt }: CampaignRecord): CampaignEvidence | undefined {
     wayOut:
       'A finally_ command runs only if all other commands exit by themselves. If faults kill those commands with their nodes, pass --without kill,power.',
   };
+}
+
+/** With `--nemesis`, the run that measures the cluster may have no fault. That run must not make the hunt valid. */
+function neverInjected({ search }: CampaignRecord): CampaignEvidence | undefined {
+  if (!search?.nemeses?.length || Object.values(search.faultKinds ?? {}).some((faults) => faults > 0)) return undefined;
+  return {
+    verdict: 'unknown',
+    summary: 'Inconclusive: no fault of the listed nemeses took effect.',
+    wayOut: 'Hunt with more runs, or check the nemeses with `assay run`.',
+  };
+}
+
+/** With `--nemesis`, a run may lack the last resort that would complete its evidence. */
+function adviceOnNemeses({ search, tally = [] }: CampaignRecord): string | undefined {
+  const chosen = search?.nemeses;
+  if (!chosen?.length || ['partition', 'pause'].some((name) => isUnrestricted(name, chosen))) return undefined;
+  const thin = runsIn(tally, ({ reason }) => reason === 'thin-evidence');
+  if (2 * thin <= runsIn(tally, ({ verdict }) => verdict === 'unknown')) return undefined;
+  return 'Add `pause` or `partition`, without options, to the list of nemeses. Runs can then force a leader change while a majority keeps serving.';
 }
 
 function describeTiming(timing: Calibration | undefined): string {

@@ -82,7 +82,7 @@ export class LoneRequests {
 
   get warning(): string | undefined {
     if (this.silent.size === 0) return undefined;
-    return `${enumerated([...this.silent])} did not answer a single client, but the other nodes served it`;
+    return `${enumerated([...this.silent])} did not answer the only active client, but the other nodes served that client`;
   }
 
   private observeLost({ node, request, isToMany }: Extract<RestEvent, { kind: 'lost' }>): void {

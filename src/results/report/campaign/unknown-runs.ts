@@ -17,8 +17,8 @@ export function describeUnknownRuns(row: Count): string {
 }
 
 /** "undecided (linearizability)" */
-export function describeReason({ reason = 'undecided', checker = 'evidence' }: Count): string {
-  return `${REASON_WORDS[reason]}${checker === 'evidence' ? '' : ` (${checker})`}`;
+export function describeReason({ reason = 'undecided', checker = 'evidence' }: Count, words = REASON_WORDS): string {
+  return `${words[reason]}${checker === 'evidence' ? '' : ` (${checker})`}`;
 }
 
 /** What these unknown runs mean for the verdict of their campaign. */

@@ -192,7 +192,7 @@ it('amnesia restarts a node from the disk that it had at the injection, and hits
     const after = await talkers.ask('n1');
     expect([after.stored, after.id === id]).toEqual(['old', false]);
     expect((await (await talkers.betray('amnesia', ['n1'])).undo()).hits).toEqual([]);
-    await expect(talkers.betray('equivocate', ['n1'])).rejects.toThrow('script for equivocate');
+    await expect(talkers.betray('equivocate', ['n1'])).rejects.toThrow('support the behaviour equivocate');
   }));
 
 describe('twins have said different things', () => {

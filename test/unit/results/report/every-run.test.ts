@@ -114,6 +114,7 @@ describe('a certification', () => {
     expect(wordsOf(renderCampaignHtml(campaign))).toContain(
       '1 of 13 runs leaves the verdict open: 1 that Assay could not finish. The first: the first drawn run. It had harness.',
     );
+    expect(campaignJunit(campaign)).toContain('name="runs not finished by the harness');
     expect(campaignJunit(campaign)).toMatch(
       /<error type="unknown" message="1 run that Assay could not finish[^>]*>replay: again-drawn-harness</,
     );

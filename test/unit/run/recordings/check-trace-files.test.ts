@@ -39,6 +39,7 @@ function recorded(from = '', to = ''): string {
   const program = join(folder, 'example.mjs');
   const file = join(folder, `${++written}.ndjson`);
   writeFileSync(program, example.replace(from, to));
+  writeFileSync(file, 'an earlier trace\n');
   execFileSync(process.execPath, [program, file]);
   return file;
 }

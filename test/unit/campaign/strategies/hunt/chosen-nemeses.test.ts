@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
+import { notPerformed } from '../../../../../src/campaign/run-summary.js';
 import { earlierSearch, type SearchEnvironment, type SearchOptions } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { HUNTS } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
@@ -67,6 +68,33 @@ describe('a hunt with --nemesis', () => {
     expect((await hunted(listed('kill:interval=5m'), { runs: 1 })).runs[0]?.timeLimitMs).toBe(300_000);
     for (const { nemeses } of (await hunted(listed('pause:after=calm,kill:after=fault'), { runs: 3 })).runs)
       expect(nemeses.map(({ name }) => name)).toEqual(['pause', 'kill']);
+  });
+
+  it.each([
+    ['partition:shape=bridge', 'Add `pause` or `partition`'],
+    ['partition', 'npx --no assay'],
+  ])('%s is unknown if fewer than half of the runs are valid, and ends with "%s"', async (text, advice) => {
+    const pool = imaginaryPool(
+      1,
+      (_, { number = 0 }) => (number <= 2 ? 'valid' : 'thin-evidence'),
+      () => ({ replay: 'npx --no assay run raft' }),
+    );
+    const campaign = await hunted(listed(text), { pool, runs: 5 });
+    const lines = linesOf(campaign);
+    expect(lines.join('\n')).toMatch(/^unknown: .*only 2 of 5 runs .* 50 % .*failed writes \(left out by --nemesis/s);
+    expect(lines.at(-1)).toContain(advice);
+  });
+
+  it.each([
+    ['mine', 'unknown'],
+    ['none', 'valid'],
+  ])('%s is %s if no fault took effect', async (text, verdict) => {
+    const pool = imaginaryPool(
+      1,
+      () => 'valid',
+      (_, request) => ({ counts: notPerformed(request, '', false).counts }),
+    );
+    expect((await hunted(listed(text), { pool, runs: 1 })).record.verdict).toBe(verdict);
   });
 
   it('is narrowed by --without', async () => {

@@ -70,7 +70,7 @@ it('a hunt names the classics that it did not reach, was told to leave out, or l
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
   const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
   expect(lines[1]).toBe(
-    'Standard fault scenarios that did not run: a cut-off leader, failed writes (not reached, or without effect); a kill of all nodes, thread pauses (not possible here).',
+    'Standard fault scenarios that did not run: a cut-off leader, failed writes (not reached, or without effect); a kill of all nodes, thread pauses (left out by --without, or not supported).',
   );
 });
 
