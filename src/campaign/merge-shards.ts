@@ -81,7 +81,7 @@ export async function mergeShards(
     throw new AssayError(
       'not-found',
       `there is no shard of a campaign in ${folders.join(', ')}`,
-      'Name the results folders that `assay certify --shard 1/8` and the others wrote.',
+      'Name the results folders that `assay certify --shard 1/8` and the other shards wrote.',
     );
   }
   const { shard, plan, search, proof } = first.campaign;

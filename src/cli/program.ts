@@ -145,7 +145,7 @@ function commandOf(program: Command | undefined, words: readonly string[]): Comm
 function asAssayError(error: CommanderError, command: Command | undefined): AssayError {
   if (error.code === 'commander.help') {
     const names = command?.commands.map((each) => each.name()) ?? [];
-    return new AssayError('bad-argument', 'a command is missing', `Choose from: ${names.join(', ')}.`);
+    return new AssayError('bad-argument', 'you did not name a command', `Choose from: ${names.join(', ')}.`);
   }
   const [message = '', ...hints] = error.message.replace(/^error: /, '').split('\n');
   const suggestion = hints.map((hint) => hint.replace(/^\(|\)$/g, '')).join(' ');

@@ -159,7 +159,7 @@ describe('assay spec', () => {
     [['check', 'pbft', '--features', 'reads'], 'pbft has no feature "reads"'],
     [['simulate', 'raft', '--walks', '0'], '--walks cannot be "0"'],
     [['chek', 'raft'], "unknown command 'chek'\nDid you mean check?"],
-    [[], 'a command is missing'],
+    [[], 'you did not name a command'],
   ])('reports what is wrong with %j, and exits with 254', async (args, message) => {
     const { exitCode, stderr, stdout } = await spec(...args);
     expect(stderr).toContain(message);

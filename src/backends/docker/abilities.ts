@@ -43,7 +43,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     ),
     'disk-error': unable('a real disk cannot fail one chosen call. Try --backend sim'),
     'slow-apply': unable("only the simulator slows a node's state machine. Try --backend sim"),
-    reset: unable('nothing between containers sees when a server writes to a connection. Try --backend sim'),
+    reset: unable('in Docker, Assay cannot see when a server writes to a connection. Try --backend sim'),
   };
   const server = serverOf(system);
   if (server.checksummedFiles === undefined) {
@@ -75,7 +75,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     // Refuse slow disks too. Their probe measures a separate process, so it would confirm the fault even though the
     // server is unaffected.
     abilities['disk-slow'] = unable(
-      `the library that delays syncs is loaded the same way as the one that changes clocks, and ${system.name} is immune to the clock library (${immune['clock-jump']})`,
+      `Assay delays syncs with a preloaded library, and such libraries have no effect on ${system.name} (${immune['clock-jump']})`,
     );
   }
   for (const [kind, reason] of Object.entries(immune)) abilities[kind as FaultKind] = unable(reason);

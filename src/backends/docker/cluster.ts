@@ -96,7 +96,7 @@ function containerLost(what: string, exitCode: string | number): AssayError {
   return new AssayError(
     'harness',
     `${what} ended with code ${exitCode}`,
-    'Assay does not stop it during a run: another program did, or the machine ran out of memory. Run it again.',
+    'Either another program stopped the container, or the machine ran out of memory. Repeat the run.',
   );
 }
 

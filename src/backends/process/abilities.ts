@@ -14,7 +14,7 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     'disk-unreadable': noDisk,
     'bit-flip': unable('Assay does not know which files of the program have checksums'),
     'clock-jump': whyNoClockJumps === undefined ? ABLE : unable(whyNoClockJumps),
-    'clock-rate': unable("a process's timers run on the kernel's clock, whose rate is the same for all"),
+    'clock-rate': unable("a process's timers run on the kernel's clock, whose rate is the same for all processes"),
     'transfer-leadership': unable('nodes that talk over stdin and stdout have no request to transfer leadership'),
     'remove-member': unable('nodes that talk over stdin and stdout have no request to change the membership'),
     upgrade: unable('all nodes run one program for the whole run'),

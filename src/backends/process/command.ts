@@ -39,7 +39,8 @@ export function commandOf({ file: name, args }: Program): Command {
     throw cannotStart(name, where, wayOut);
   }
   if (stat.isDirectory()) {
-    const wayOut = 'Name the executable file in it. With --backend sim, Assay compiles a folder of Go itself.';
+    const wayOut =
+      'Name the executable file in that folder. With --backend sim, you can also name a folder of Go code, which Assay compiles.';
     throw cannotStart(name, 'it is a folder', wayOut);
   }
   if (!stat.isFile()) throw cannotStart(name, 'it is not a regular file', 'Name an executable file.');

@@ -42,7 +42,7 @@ function likelyCause(
     );
   }
   if (lastEnd?.unfinished) {
-    return `${id} wrote ${JSON.stringify(lastEnd.unfinished)} and no line break. End each message with one.`;
+    return `${id} wrote ${JSON.stringify(lastEnd.unfinished)} and no line break. End each message with a line break.`;
   }
   if (findings.some(({ kind }) => kind === 'unread')) return 'A node must read its messages from stdin, line by line.';
   if (hasWritten) return 'Write only messages to stdout, and everything else to stderr.';

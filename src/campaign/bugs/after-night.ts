@@ -124,7 +124,7 @@ function newsOf(entry: Entry, notes: string[]): BugNews {
   const verdict: Verdict = reason || bug.fixed ? 'valid' : occurs(entry) ? 'invalid' : 'unknown';
   if (bug.reason && verdict !== 'valid')
     notes.push(
-      'This bug is no longer accepted, because its schedules had stopped failing. To accept it again, write a new reason.',
+      'This bug is no longer accepted as known, because it had seemed fixed. To accept it again, write a new reason.',
     );
   const [shown] = [...failed, ...entry.found.map(({ runId, examined }) => ({ runId, file: examined?.schedule.file }))];
   const schedules = bug.schedules.toSorted(

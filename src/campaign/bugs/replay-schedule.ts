@@ -56,7 +56,7 @@ export class ScheduleReplay {
     const [need] = this.schedule.shows.needs;
     if (question === 'return' && need && !this.schedule.isUnshrunk && (await aside.without(need))) {
       result.conclusion = 'undecided';
-      result.why = `it now also fails without ${need}, so another bug hides the result`;
+      result.why = `it now also fails without ${need}, which the stored bug needed, so another bug hides the result`;
       return;
     }
     result.clean = undefined;
@@ -106,7 +106,7 @@ export class ScheduleReplay {
     const missing = before && Math.min(...Object.values(lacking(result.clean, before)));
     if (missing === 0 && this.hasPlayed) result.conclusion = 'gone';
     else if (missing === undefined)
-      result.why = 'it failed too rarely with other timings for passing replays to show a fix';
+      result.why = 'it failed too rarely with other timings, so its replays may have passed by chance';
     else if (tries.isCutShort) result.why = `time ran out, and confirming a fix needs ${count(missing, 'more replay')}`;
     else
       result.why = `too few replays reached the situation that triggered the bug${this.lastMiss ? `: ${this.lastMiss}` : ''}`;

@@ -76,7 +76,7 @@ export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
 /** For each verdict, a disclaimer that states its limits. */
 export const MEANING = {
   valid:
-    'This holds for these runs with their options, seeds and versions. It is no proof that the system is correct: other runs may find a violation.',
+    'The verdict applies only to these runs, with their options, seeds and versions. It is no proof that the system is correct: other runs may find a violation.',
   invalid: 'At least one run broke what the system promises. The report of the run shows how.',
   unknown: 'The runs allow no verdict. They neither found a violation nor tested enough to call the system valid.',
 } as const;

@@ -70,7 +70,7 @@ function readKey(file: string, kind: 'private' | 'public', parse: (text: string)
       'bad-file',
       `${file} is not a usable Ed25519 ${kind} key: ${messageOf(error)}`,
       encrypted
-        ? 'Assay asks for no passphrase. Remove it from a copy: ssh-keygen -p -f COPY, or openssl pkey -in KEY -out COPY'
+        ? 'Assay cannot ask for a passphrase. Remove the passphrase from a copy of the key: ssh-keygen -p -f COPY, or openssl pkey -in KEY -out COPY'
         : HOW_TO_MAKE_A_KEY,
       { cause: error },
     );

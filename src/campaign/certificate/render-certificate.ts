@@ -134,7 +134,9 @@ function rowsOf(certificate: Certificate): Row[] {
 
 /** The heading of the list of runs: "Runs", or a longer one if the list is incomplete. */
 function runsHeading({ runs, totals }: Certificate): string {
-  return runs.length < totals.runs ? 'Runs, except repeated runs and randomized runs that found nothing' : 'Runs';
+  return runs.length < totals.runs
+    ? 'Runs (not listed: randomized runs that found nothing, and repeated runs)'
+    : 'Runs';
 }
 
 function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {

@@ -59,7 +59,7 @@ function parse(file: string, bytes: Buffer): Certificate {
   } catch (error) {
     throw new AssayError(
       'bad-file',
-      `${file} is not a certificate, or was changed so that it no longer is one: ${messageOf(error)}`,
+      `${file} is not a certificate, or is damaged: ${messageOf(error)}`,
       'Get the certificate from its issuer again.',
       { cause: error },
     );

@@ -92,7 +92,7 @@ function checkSigner(
     }
   } else if (signer) {
     leftOut.push(
-      `The certificate is signed by ${fingerprint(signer)}, the key named in the certificate itself. With --public-key, Assay checks that it is the key of the person you trust.`,
+      `The certificate is signed by ${fingerprint(signer)}, the key named in the certificate itself. To check who signed it, pass a key that you trust with --public-key.`,
     );
   } else if (certificate.signature === undefined) {
     leftOut.push(

@@ -116,7 +116,7 @@ function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): s
   const more = runs.length > MAX_TITLES ? `; ${grouped(runs.length - MAX_TITLES)} more, which --json lists` : '';
   return (
     `${count(runs.length, 'history was', 'histories were')} not checked again (${titles.join('; ')}${more}). ` +
-    `That requires the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
+    `Checking requires the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
   );
 }
 
@@ -155,7 +155,7 @@ async function hasSameEvents(
   const again = await executeRun(optionsToRepeat(record), environment);
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
-    `${id} gave different events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and randomness from its context.`,
+    `${id} gave different events when it was repeated. The stored run may have been changed. The version of Assay, Node or a plugin may differ. Or a plugin may use real time or unseeded randomness.`,
   );
   return false;
 }

@@ -15,9 +15,9 @@ export function requireFaultNames(without: readonly string[], { nemeses }: Catal
   if (wrong === undefined) return;
   const wayOut =
     wrong === 'names'
-      ? 'That damage belongs to --posix-disk, and cannot be left out alone. Did you mean "recent-names"?'
+      ? 'That kind of disk damage is part of --posix-disk, and cannot be left out alone. Did you mean "recent-names"?'
       : wrong === 'appends'
-        ? 'That damage belongs to --posix-disk, and cannot be left out alone.'
+        ? 'That kind of disk damage is part of --posix-disk, and cannot be left out alone.'
         : undefined;
   throw new AssayError(
     'bad-argument',

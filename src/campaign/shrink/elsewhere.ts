@@ -41,7 +41,9 @@ export async function scheduleFor(
     if (reason !== undefined) changes.add(`The fault ${fault.kind} is left out: ${reason}.`);
     if (reason !== undefined) return [];
     if (at && !hasThreads(abilities))
-      changes.add(`The fault ${fault.kind} is injected without waiting for its function: ${NO_FUNCTIONS}.`);
+      changes.add(
+        `The fault ${fault.kind} is injected without waiting for the function call that triggered it: ${NO_FUNCTIONS}.`,
+      );
     if (fault.kind === 'cut' && breaksEarly(fault) && !abilities.reset.able) {
       changes.add('Partitions do not force connections to break early: the real kernel decides when they break.');
       return [{ ...scheduled, fault: { kind: 'cut', links: fault.links } as const }];

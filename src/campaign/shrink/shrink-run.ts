@@ -260,7 +260,7 @@ export function whyGivenUp(
   const { options, record } = best;
   if (record.options.recoveryMs !== options.recoveryMs) {
     const waited = formatDuration(usFromMs(record.options.recoveryMs));
-    return `Shrinking stopped before it had confirmed its smallest run, which got only ${waited} to recover. A replay allows the full recovery time.`;
+    return `Shrinking stopped before it had confirmed its smallest run. In that run, the cluster got only ${waited} to recover. A replay allows the full recovery time.`;
   }
   if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;

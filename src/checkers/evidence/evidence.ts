@@ -303,9 +303,10 @@ class EvidenceChecker implements Checker {
     // reported above.
     const hadNoFault = nemeses.length > 0 && idle.length === nemeses.length;
     if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
+      const again = leaders.hasTerms ? '' : ', which does not show when the same node is elected again';
       doubts.push(
         leaders.known
-          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (according to the nodes' status)`
+          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (according to the nodes' status${again})`
           : `no node ever reported a ${words.leader}`,
       );
     }

@@ -16,6 +16,11 @@ export class LeaderChanges {
     return this.leader !== undefined;
   }
 
+  /** Without terms, a node that is elected again looks like a node that never stopped leading. */
+  get hasTerms(): boolean {
+    return this.term >= 0;
+  }
+
   observe({ node, status }: StatusEvent, phase: Phase | undefined): void {
     const wasLeading = this.leading.delete(node);
     if (!status.up) return;

@@ -21,7 +21,7 @@ export function addBuild(program: Command, session: Session): void {
     .description("compile a Go program to WebAssembly, with its package net using the simulator's TCP")
     .argument('<folder>', 'the folder of the main package, such as ./cmd/server')
     .argument('[flags...]', 'after --: more flags of `go build`, such as -tags sim')
-    .option('-o, --out <file>', "the module to write, by default the folder's name with .wasm")
+    .option('-o, --out <file>', "the WebAssembly file to write (default: the folder's name plus .wasm)")
     .option('--json', 'print the written file as JSON')
     .action(async (path: string, flags: string[], options: { readonly out?: string }) => {
       const folder = resolve(session.folder, path);

@@ -148,7 +148,11 @@ async function optionsOf(
   session: Session,
 ): Promise<CertifyOptions> {
   if (systemName === undefined) {
-    throw new AssayError('bad-argument', 'the name of a system is missing', '`assay list` shows all systems.');
+    throw new AssayError(
+      'bad-argument',
+      'certify needs an argument: the system to test',
+      '`assay list` shows all systems.',
+    );
   }
   const system = find('system', systemName, catalogue.systems);
   // Shards need an explicit `--backend` if the system supports several, because machines may differ in their usable

@@ -58,7 +58,7 @@ export function addCheck(program: Command, session: Session): void {
     .addOption(
       choiceFlag(
         'nil-read',
-        "what a read that returned nil found in another tool's history. nothing: the object was empty; anything: the value is not known (default: depends on the format)",
+        "what a read of nil means in another tool's history. nothing: the object was empty; anything: the value is not known (default: depends on the format)",
         ['nothing', 'anything'],
       ),
     )

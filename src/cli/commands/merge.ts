@@ -38,7 +38,8 @@ Assay looks for shards in each folder and its subfolders, and copies their runs 
       );
       const { record, missing } = merged;
       printCampaign(merged, session, { verbose: flags.verbose });
-      if (missing.length > 0) session.note(`These shards are missing: ${missing.join(', ')} of ${merged.shards}`);
+      if (missing.length > 0)
+        session.note(`These shards are not in the folders that you named: ${missing.join(', ')} of ${merged.shards}`);
       for (const folder of merged.withoutShards) session.noteUnused(folder, 'it has no shard of a campaign');
       noteUnusedKey(flags.signKey, merged, session);
       if (merged.error !== undefined) session.noteError(merged.error);

@@ -112,7 +112,11 @@ export function addNew(program: Command, session: Session): void {
       requireName(isProgram(kind) ? kind : 'plugin', name);
       requireSystemFlags(kind, flags);
       if (flags.language !== undefined && !isProgram(kind)) {
-        throw new AssayError('bad-argument', `a ${kind} has no --language`, 'Only a node and a client take it.');
+        throw new AssayError(
+          'bad-argument',
+          `a ${kind} has no --language`,
+          'Only `assay new node` and `assay new client` take --language.',
+        );
       }
       if (isProgram(kind)) PROGRAMS[kind](name, flags.language ?? 'python', session);
       else if ((flags.compose ?? flags.bin) !== undefined) await newServer(name, flags, session);

@@ -81,8 +81,8 @@ async function newPlan(store: ResultsStore, name: string | undefined, flags: Pro
   if (name === undefined) {
     throw new AssayError(
       'bad-argument',
-      'the failed run or campaign is missing',
-      'Name it: npx --no assay prove-fix latest',
+      'prove-fix needs an argument: the run, campaign or schedule file that failed',
+      'For the newest result: npx --no assay prove-fix latest',
     );
   }
   requireSameShards(flags);

@@ -49,7 +49,10 @@ const MAX_SEED = 2 ** 32 - 1;
 /** Largest number of nodes for `--symmetry`, which compares all permutations of the nodes. */
 const MOST_SYMMETRIC = 6;
 const NO_SYMMETRY = notUsed('--symmetry', 'no two nodes of this model are interchangeable');
-const NO_RENAMING = notUsed('--symmetry', 'the specification has no `renamed`, or no two nodes that are `alike`');
+const NO_RENAMING = notUsed(
+  '--symmetry',
+  'the specification does not declare interchangeable nodes with `renamed` and `alike`',
+);
 
 /** `assay spec`: explores the specifications in `spec/`, and checks traces against them. */
 export function addSpec(program: Command, session: Session): void {

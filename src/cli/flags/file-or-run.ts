@@ -10,7 +10,7 @@ export async function filesOrRuns(
   const targets = await Promise.all(names.map((name) => fileOrRun(name, command.getOptionValue('results'))));
   const isUnused =
     command.getOptionValueSource('results') === 'cli' && targets.every((path, place) => path === names[place]);
-  const because = 'it only says where to look for a run that is named by its id or as latest';
+  const because = 'you passed a path, and this flag only says where to look for a run id or latest';
   return { targets, unused: isUnused ? [notUsed('--results', because)] : [] };
 }
 

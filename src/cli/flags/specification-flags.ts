@@ -49,7 +49,7 @@ export function addModelFlags(command: Command): void {
 export function modelFlags(): Option[] {
   return [
     number('nodes', 'number of nodes', 1, MOST_NODES),
-    number('log', 'number of values that clients request, each once', 0, 16),
+    number('log', 'number of different values that clients submit', 0, 16),
     number('terms', 'highest term; the first is 1', 1, 16),
     number('restarts', 'total number of restarts', 0, 16),
     new Option(

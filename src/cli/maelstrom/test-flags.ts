@@ -64,7 +64,7 @@ export class TestCommand extends Command {
 
   constructor(private readonly session: Pick<Session, 'note' | 'noteUnused'>) {
     super('test');
-    this.argument('[arguments...]', 'for the node; after -- if one begins with a hyphen');
+    this.argument('[arguments...]', 'arguments for the node; put them after -- if any begins with a hyphen');
     for (const [title, flags] of Object.entries(flagGroups())) {
       for (const flag of flags) this.addOption(flag.helpGroup(title)).remember(flag);
     }
@@ -134,10 +134,9 @@ function flagGroups(): Record<string, Option[]> {
       new Option('--availability <share>', 'minimum share of requests that must succeed: 0 to 1, or total').argParser(
         parseShare,
       ),
-      new Option(
-        '--consistency-models <models>',
-        'transactions: the consistency models that they must satisfy',
-      ).default('strict-serializable'),
+      new Option('--consistency-models <models>', 'the consistency models that transactions must satisfy').default(
+        'strict-serializable',
+      ),
       integerFlag('test-count', 'number of runs; stops at the first that is not valid', POSITIVE).default(1),
       new Option('--log-stderr', "print the nodes' stderr"),
       new Option('--log-net-send', 'print each message when it is sent'),

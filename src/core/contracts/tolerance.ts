@@ -98,5 +98,5 @@ function misfitOf(traitors: number, quorum: number, nodes: number): string | und
     return `${count(traitors, 'traitor')} ${among}, which leaves fewer than two honest nodes to compare`;
   if (quorum > nodes) return `a quorum of ${quorum} ${among}`;
   // Such a number was written for a smaller cluster, and so few nodes would be blamed for not serving.
-  return 2 * quorum < nodes ? `a quorum of ${quorum} ${among}, which is less than half of them` : undefined;
+  return 2 * quorum < nodes ? `a quorum of ${quorum} ${among}, which is less than half of the nodes` : undefined;
 }

@@ -22,6 +22,6 @@ export function checkMemory(file: string): void {
   throw new AssayError(
     'bad-file',
     `${file} is too large for the ${megabytes} MB of memory that Node may use`,
-    `Allow more, for example with NODE_OPTIONS=--max-old-space-size=${2 * megabytes}, or check a part of it.`,
+    `Allow more memory, for example with NODE_OPTIONS=--max-old-space-size=${2 * megabytes}, or check a part of the file.`,
   );
 }

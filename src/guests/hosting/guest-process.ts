@@ -294,7 +294,7 @@ export class GuestProcess implements Machine {
     return {
       kind: 'unsupported',
       what: `left ${MOST_BYTES_TEXT} of its stdin unread`,
-      wayOut: 'Make the node read its stdin, and send it less.',
+      wayOut: 'Make the node read its stdin, and send the node less data.',
     };
   }
 

@@ -10,6 +10,6 @@ export function limitMetBy(node: string, ending: Extract<Ending, { kind: 'unsupp
   return new AssayError(
     'spun',
     `${node} runs in a busy loop without waiting for input or a timer, and the simulator cannot preempt it${where}`,
-    'If the loop waits for something, let it sleep or block. Or try --backend process, which also shows whether it ever ends.',
+    'If the loop waits for something, let it sleep or block. Or try --backend process, which also shows whether the loop ever ends.',
   );
 }

@@ -12,7 +12,7 @@ import { READ_ONLY } from './read-only.js';
 import type { Root } from './root.js';
 import type { Roots } from './roots.js';
 
-const TRY_DOCKER = 'If it comes up with --backend docker, the simulator lacks something that it needs.';
+const TRY_DOCKER = 'If the server starts with --backend docker, it needs something that the simulator lacks.';
 const LAST_WORDS = 16;
 
 /** The nodes of a container adapter in the simulator. Each runs its image under the supervisor. */

@@ -27,7 +27,7 @@ export function refuseEmulator(signs = signsOfThisProcess()): void {
   const real = architectureNamed(signs.kernel) ?? ARCHITECTURES.find(({ name }) => name !== signs.arch);
   const wayOut =
     signs.platform === 'darwin'
-      ? 'Install Node for arm64 in a shell that `arch -arm64 zsh` starts, and then Assay again.'
+      ? 'Start a shell with `arch -arm64 zsh`. In that shell, install Node for arm64, and then install Assay again.'
       : `Use Node for ${real?.name}. In a container: \`docker run --platform linux/${real?.go}\`, and unset DOCKER_DEFAULT_PLATFORM.`;
   const what = `this Node is built for ${signs.arch} and runs under ${emulator}, where the simulator cannot run Linux programs`;
   throw new AssayError('unsupported', what, wayOut);

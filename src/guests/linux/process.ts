@@ -37,7 +37,7 @@ const PIDS = { first: 300, last: 30_000 } as const;
 const OUTGROWN: Halt = {
   kind: 'unsupported',
   what: 'wants a file of more than 256 MiB',
-  wayOut: 'Let it use smaller segments or preallocate less.',
+  wayOut: 'Configure the program to use smaller segments or to preallocate less.',
 };
 
 type LastReport = Report<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;

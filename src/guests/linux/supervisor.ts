@@ -72,7 +72,7 @@ export async function workingSupervisor(): Promise<Build> {
     throw new AssayError('unsupported', `${only} ${platform} on ${arch}`, `Run Assay on such a machine. ${OTHER_WAYS}`);
   }
   if (platform !== 'linux') {
-    const wayOut = `Start Docker, in which the command \`assay\` then runs, or use WSL 2 or a virtual machine. ${OTHER_WAYS}`;
+    const wayOut = `Start Docker, and Assay will run itself in a container. Or use WSL 2 or a virtual machine. ${OTHER_WAYS}`;
     throw new NeedsContainer(`${only} ${platform}`, wayOut);
   }
   const build = await buildSupervisor();

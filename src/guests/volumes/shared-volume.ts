@@ -142,7 +142,7 @@ export class SharedVolume {
     const owner = this.volume.owner.machine.id;
     if (machine.isNode) {
       return {
-        what: `${what}, which is on the disk of ${owner}, so that the power failures of ${machine.id} could not affect it`,
+        what: `${what}, which is on the disk of ${owner}, where a power failure of ${machine.id} would have no effect`,
         wayOut: `If only ${machine.id} writes there, make the volume read-only in the other nodes. Otherwise give each node a volume of its own. If faults do not need to affect the volume, set its \`holdsNoData\`.`,
       };
     }
@@ -167,7 +167,7 @@ export class SharedVolume {
     if (!other.machine.alive || this.endedJobs.has(other.machine)) return undefined;
     return {
       what: `locks ${path} in the volume ${this.name}, as ${other.machine.id} has done, but a lock does not reach other simulated machines`,
-      wayOut: 'Let it work on a copy of the file. Or try --backend docker.',
+      wayOut: 'Let the program work on a copy of the file. Or try --backend docker.',
     };
   }
 

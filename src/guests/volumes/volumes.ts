@@ -78,7 +78,7 @@ export class Volumes {
       return { what, wayOut: `${wayOut} If the file is in a read-only volume (${volumes}), make that writable.` };
     return {
       what: `wants to change a file in the volume ${volumes}, which it has mounted read-only:\n${line}`,
-      wayOut: 'Make the volume writable there, or let it write elsewhere.',
+      wayOut: 'Make the volume writable on that machine, or let the program write elsewhere.',
     };
   }
 

@@ -95,14 +95,17 @@ async function read(path: string, names: readonly string[]): Promise<BugFolder> 
   for (const { name, schedules: own } of bugs)
     for (const { file } of own) schedules.set(file, await readScheduleFile(join(path, name, file)));
   const file = join(path, BUG_FILES.nights);
-  const words = { what: 'a list of nights', wayOut: 'Restore the file, or delete it. The bugs do not need it.' };
+  const words = {
+    what: 'a list of nights',
+    wayOut: 'Restore the file, or delete it. Deleting it loses no stored bug.',
+  };
   const history = isFile(file) ? parseEditedJson(file, readText(file), nightsFileSchema, words) : undefined;
   return { path, bugs, schedules, history };
 }
 
 function readBug(folder: string): Bug {
   const [file, reasonFile] = [join(folder, BUG_FILES.bug), join(folder, BUG_FILES.reason)];
-  const wayOut = `Restore the file, or delete ${dirname(file)} to forget the bug. A reason belongs in ${reasonFile}.`;
+  const wayOut = `Restore the file, or delete ${dirname(file)} to forget the bug. To accept the bug as known, write a reason into ${reasonFile}.`;
   const { format: _, ...bug } = parseEditedJson(file, readText(file), bugFileSchema, { what: 'a bug', wayOut });
   const reason = isFile(reasonFile) ? readText(reasonFile) : '';
   refuseConflict(reasonFile, reason);

@@ -36,9 +36,9 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
   const rest =
     known.runs < all
       ? `Without them, the verdict is ${decisiveVerdict(campaign)}.`
-      : 'No other run is left that could show new failures.';
+      : 'So no run was left that could show new failures.';
   const unread = known.cutOff
-    ? `${grouped(known.cutOff)} of them ended early, so their final reads may have missed a loss. `
+    ? `${grouped(known.cutOff)} of them ended early, so their final reads may have missed lost data. `
     : '';
   return `${grouped(known.runs)} of ${count(all, 'run')} had only known failures. ${unread}${rest}${plan ? ' The certificate is invalid.' : ''}`;
 }

@@ -17,7 +17,7 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
   return [
     trigger && `It occurred ${count(seen.times, 'time')}, each time with ${trigger}.`,
     known?.with &&
-      `This failure is listed as known only with ${enumerated(known.with)}, but occurred without that. If it is the same bug, remove "with" from its entry.`,
+      `This failure is listed as known only with ${enumerated(known.with)}, and this occurrence does not meet that condition. If it is the same bug, remove "with" from its entry.`,
     alsoFound.length > 0 &&
       `Its first run also had ${names}, which may be ${alsoFound.length === 1 ? 'a consequence' : 'consequences'}.`,
   ].filter((sentence) => typeof sentence === 'string');

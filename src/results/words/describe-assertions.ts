@@ -38,11 +38,11 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
     `The program reported ${count(all.length, 'assertion')}: ${counts.join(', ')}.`,
     describeGaps(all),
     excused.length > 0 &&
-      `Not counted as violations where they only reported an injected disk error: ${named(excused)}.`,
+      `These assertions failed on an injected disk error, and those failures are not counted as violations: ${named(excused)}.`,
     all.length >= MOST_ASSERTIONS &&
       'The list of assertions is full, so only broken assertions are still added. Do not put variable values into assertion messages.',
     undeclared > 0 &&
-      `The program does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot know of others that were never reached.`,
+      `The program does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot list every assertion that was never reached.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -16,7 +16,7 @@ const TOPICS: readonly Topic[] = [
   {
     title: 'snapshots',
     pattern: /\bsnap(shot|\b)/,
-    wayOut: "To reach snapshots, let the adapter's `command` set a low threshold for them.",
+    wayOut: "To reach snapshots, set a low snapshot threshold in the adapter's `command`.",
   },
   {
     title: 'membership changes',

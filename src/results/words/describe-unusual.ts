@@ -44,9 +44,11 @@ export function describeBasis(unusual: Unusual): string | undefined {
   const compared = `Compared with ${enumerated(parts)}`;
   const limit = lacksLines ? ' The logs have too many different lines to identify the new ones.' : '';
   if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
-  if (samples < FEW_RUNS) return `${compared}. With so few, any of these differences may be chance.${limit}`;
+  if (samples < FEW_RUNS)
+    return `${compared}. With so little to compare, any of these differences may be chance.${limit}`;
   const own = count(Math.round(byChance), 'line or function', 'lines or functions');
-  const chance = byChance >= 0.5 ? ` Even a valid run has about ${own} that no other run has.` : '';
+  const chance =
+    byChance >= 0.5 ? ` Even a valid run has about ${own} that no other run has, so a difference may be chance.` : '';
   return `${compared}.${chance}${limit}`;
 }
 
@@ -80,13 +82,13 @@ export function describeOptions({ options, basis }: Unusual): string[] {
     ...options.flatMap((option) => {
       if (option.valid === undefined) return [];
       const alike = Number.isFinite(Number(option.value)) ? ' or another small value' : '';
-      const kept = option.isKept ? ' Shrinking could not reset it.' : '';
+      const kept = option.isKept ? ' Shrinking could not reset this option to its default.' : '';
       const few = option.valid === 0 ? 'none' : `only ${grouped(option.valid)}`;
       return `All ${grouped(basis.failing)} ${FAILING} used ${flag(option)}${alike}, but ${few} of ${count(basis.runs, 'valid run')} did.${kept}`;
     }),
     ...(others.length > 0
       ? [
-          `Shrinking could not reset ${enumerated(others.map(flag))}. The failure needs ${others.length > 1 ? 'them, or the timing that they give' : 'it, or the timing that it gives'}.`,
+          `Shrinking could not reset ${enumerated(others.map(flag))}. The failure needs ${others.length > 1 ? 'these options, or the timing that they cause' : 'this option, or the timing that it causes'}.`,
         ]
       : []),
   ];

@@ -235,7 +235,7 @@ const containers: Backend = {
     if (!hosted || !isUsers(system) || isPartOfBuiltIn(hosted, system.name)) {
       return dockerBackend.abilities(system, wanted, systemOptions);
     }
-    const reason = `the node program in containers has only the protocols of Assay's src/systems. Try --backend sim`;
+    const reason = `in containers, only Assay's built-in TypeScript protocols can run. Try --backend sim`;
     return unableAtAll(reason);
   },
 };

@@ -91,7 +91,7 @@ export function catalogueFor(
       throw new AssayError(
         'not-found',
         `${what} used a user-defined ${SINGULAR[kind]} "${name}", not the built-in one of that name`,
-        `Run the command in the folder that has it in ${kind}/.`,
+        `Run the command in the project that has this plugin in ${kind}/.`,
       );
     }
   }

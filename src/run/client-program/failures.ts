@@ -26,7 +26,7 @@ export const WAYS_OUT: Readonly<Record<ClientFailure['kind'], string>> = {
   hung: ANSWER_IN_TIME,
   nonsense:
     'Print each answer as one line, such as {"id":7,"type":"ok","value":1}. Only one thread may write to stdout at a time.',
-  contradiction: 'Answer each request once. Only "unknown" may be followed by another answer.',
+  contradiction: 'Answer each request once. A second answer is allowed only if the first was "unknown".',
 };
 
 const LINES_SHOWN = 12;

@@ -41,6 +41,6 @@ export async function untilSetUp(
   throw new AssayError(
     'not-ready',
     [what, ...lastNotes()].join('; '),
-    `The logs in nodes/ may say why. Raise --start-timeout, or let a machine ${SEND_SET_UP}. An adapter that needs no event says \`testCommands: { setUpEvent: false }\`.`,
+    `The logs in nodes/ may say why. Raise --start-timeout, or let a machine ${SEND_SET_UP}. If your system sends no such event, give the adapter \`testCommands: { setUpEvent: false }\`.`,
   );
 }

@@ -200,7 +200,10 @@ async function examineCluster(
   }
   if (plugins.ignored.size > 0) {
     const detail = [...plugins.ignored].join('\n');
-    report({ name: 'ignored', ...warning(detail, 'Correct or remove it. Until then, each run warns of it.') });
+    report({
+      name: 'ignored',
+      ...warning(detail, 'Correct or remove the field. Until then, each run prints a warning.'),
+    });
   }
   // Some crashes show only in the logs, which a backend reads when it stops.
   if (troubles[0]) failure ??= { name: 'stop', ...failed(troubles[0], undefined) };

@@ -19,10 +19,7 @@ export async function tryRefusal(patient: Patient): Promise<Finding> {
   if (unsure?.breach) return wrong(unsure, '');
   if (!unsure && [...calls.values()].some(({ answer }) => answer.type === 'ok')) return ok(describeEach(calls));
   if (!unsure)
-    return warning(
-      describeEach(calls),
-      `A client that is pinned to the node that leads, ${patient.advice.home}, must succeed.`,
-    );
+    return warning(describeEach(calls), `A client that is pinned to the leader, ${patient.advice.home}, must succeed.`);
   const wayOut = `If this error proves that the node executed nothing, ${patient.advice.refusal}`;
   return warning(`${describeEach(calls)}; ${describeCall(unsure)}`, wayOut);
 }
@@ -67,7 +64,8 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
   if (meanwhile.breach) return wrong(meanwhile, '');
   if (up)
     return failed(`\`status\` says that ${node} is up, but it was killed`, 'Return `{ up: false }` without an answer.');
-  const wayOut = 'It must start with the same `command` from its data. If it then needs an operator, add `afterStart`.';
+  const wayOut =
+    'A node must restart from its stored data with the same `command`. If it needs manual steps after a restart, put them in `afterStart`.';
   if (!restart.confirmed) return failed(`${node} did not come back: ${restart.detail}`, wayOut);
   const after = await patient.repeat(() => patient.update());
   if (after.answer.type !== 'ok')

@@ -35,7 +35,7 @@ export async function tryRead(patient: Patient): Promise<Finding> {
   const write = await patient.repeat(() => patient.update());
   if (write.answer.type !== 'ok') return wrong(write, CHECK_CLIENT);
   const first = await readBack(patient, write.operation, true);
-  if (holds(first, write.operation)) return ok('a missing key reads as null, and a written one as its value');
+  if (holds(first, write.operation)) return ok('a read returns the written value, or null for a missing key');
   const last = await readBack(patient, write.operation);
   if (!holds(last, write.operation))
     return wrong(last, `It was written as ${write.operation.value}. Return the same JSON value, of the same type.`);
@@ -50,7 +50,7 @@ export async function tryCas(patient: Patient): Promise<Finding> {
   // A client may refuse to create a key this way, but it must not claim that the key held something.
   const created = await patient.call(patient.client(), { f: 'cas', key: patient.newKey(), value: [null, 1] });
   if (isMismatch(created) || created.breach)
-    return wrong(created, '`value` is [expected, new], and null expects a missing key.');
+    return wrong(created, '`value` is [expected, new], where an expected null means that the key must not exist.');
   const key = patient.newKey();
   const first = await patient.repeat(() => ({ f: 'write', key, value: 1 }));
   if (first.answer.type !== 'ok') return wrong(first, CHECK_CLIENT);
@@ -64,10 +64,10 @@ export async function tryCas(patient: Patient): Promise<Finding> {
   if (changed.answer.type !== 'ok') return wrong(changed, 'The key held 1. `value` is [expected, new].');
   const refused = await cas(1, 3);
   if (!isMismatch(refused))
-    return wrong(refused, `The key held 2. ${patient.advice.mismatch} if it holds another value than expected.`);
+    return wrong(refused, `The key held 2. ${patient.advice.mismatch} if the key does not hold the expected value.`);
   const last = await readBack(patient, { f: 'write', key, value: 2 });
   if (!holds(last, { f: 'write', value: 2 })) return wrong(last, 'The last compare-and-set that succeeded wrote 2.');
-  return ok('it succeeds with the expected value, and fails with another');
+  return ok('compare-and-set succeeds only if the key has the expected value');
 }
 
 /** Reads the key of a write until it has that value, or with `once` until any read succeeds. */

@@ -47,12 +47,15 @@ export async function tryTwin(patient: Patient, whyNot: string | undefined): Pro
   if (!twin.probe.confirmed)
     return failed(
       plainEventText(twin.probe.detail),
-      'A second copy must start with the same `command`, from a copy of the disk.',
+      'A twin (a second copy of a node) must start with the same `command`, from a copy of the disk.',
     );
   if (update.answer.type !== 'ok')
     return wrong(update, `The cluster did not serve while ${nodes} had a twin. Let the client ask several nodes.`);
   const hasDigests = system.stateDigest !== undefined || (await cluster.status(against[0] ?? '')).applied !== undefined;
   return hasDigests
     ? ok(`the cluster serves while ${nodes} has a twin`)
-    : warning('without digests, only clients can show that honest nodes differ', 'Return `applied` from `status`.');
+    : warning(
+        'without digests, Assay notices diverging honest nodes only through client operations',
+        'Return `applied` from `status`.',
+      );
 }

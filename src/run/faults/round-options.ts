@@ -40,7 +40,7 @@ export const ROUND_OPTIONS = {
     .min(1)
     .max(100_000)
     .optional()
-    .describe('with at: which call of the function on one node triggers the fault; default: the next call'),
+    .describe('with at=FUNCTION: which call of the function on one node triggers the fault; default: the next call'),
   after: z
     .enum(['none', 'calm', 'fault', 'heal', 'election', 'leader', 'rounds', 'episode', 'quorum'])
     .default('none')
@@ -58,7 +58,7 @@ export const ROUND_OPTIONS = {
     .int()
     .min(0)
     .default(0)
-    .describe('inject only in the episode with this number, by default once; 0: throughout the run'),
+    .describe('the number of the episode in which to inject the fault (by default once); 0: inject throughout the run'),
   load: z
     .enum(['all', 'reads', 'updates', 'none'])
     .default('all')

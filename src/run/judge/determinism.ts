@@ -148,7 +148,7 @@ export function compare(
   const [one, other] = [first[at], second[at]];
   if (!one || !other) {
     const summary = isPart
-      ? `The seed gave the same first ${count(facts.events, 'event')} twice. Later ones were not compared.`
+      ? `The seed gave the same first ${count(facts.events, 'event')} twice. Later events were not compared.`
       : 'The seed gave the same events twice.';
     return { ...check, verdict: 'valid', summary };
   }
@@ -161,7 +161,7 @@ export function compare(
     `Not deterministic: two runs with this seed first differ in event ${at + 1}.`,
     `In one, ${show(one)}; in the other, ${show(other)}.`,
     `Likely cause: ${likelyCause(one, other)}.`,
-    ...(repeat.verdict === 'invalid' ? ['The run that was not kept had a violation.'] : []),
+    ...(repeat.verdict === 'invalid' ? ['The second run, which was not stored, had a violation.'] : []),
   ].join(' ');
   return { ...check, verdict: 'unknown', reason: 'not-deterministic', summary };
 }

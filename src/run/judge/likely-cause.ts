@@ -70,7 +70,7 @@ export class LikelyCause {
     const traitors = safety.flatMap(({ anomalies }) => anomalies).map(traitorsIn);
     const [node] = traitors.flat();
     if (node === undefined || traitors.some((each) => each.length === 0)) return undefined;
-    const blame = `The traitor ${node} answered one of these operations. That is the cause if the client trusts a single node: the client must wait for enough matching answers.`;
+    const blame = `The traitor ${node} answered one of these operations. If the client trusts a single node, that explains the violation. The client must wait for enough matching answers.`;
     return { timeUs: 0, blame };
   }
 
@@ -84,7 +84,7 @@ export class LikelyCause {
     if (!makesFaulty(fault.kind, promised.durable)) return undefined;
     for (const node of nodesOf(fault)) if (runNodes(plan.options).includes(node)) faulty.add(node);
     if (faulty.size <= promised.traitors) return undefined;
-    const crashes = promised.durable ? '' : ', and a node that has crashed counts as one';
+    const crashes = promised.durable ? '' : ', and a node that has crashed counts as a traitor';
     return `Too many faulty nodes may be the cause (${enumerated(inOrder(faulty))}): ${name} tolerates ${count(promised.traitors, 'traitor')}${crashes}.`;
   }
 }

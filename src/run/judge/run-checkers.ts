@@ -45,7 +45,7 @@ export function createWorkloadAndCheckers(
     throw new AssayError(
       'plugin',
       `workload ${workload.name} has no checker, so nothing would check what its clients see`,
-      "Return at least one from checkers(), such as linearizability({ model: 'cas-register' }).",
+      "Return at least one checker from checkers(), such as linearizability({ model: 'cas-register' }).",
     );
   }
   const traceCheckers = callPlugin(`system ${system.name}`, () =>

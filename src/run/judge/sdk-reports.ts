@@ -114,7 +114,7 @@ export class SdkReports {
         accounted.size === 0 &&
         `The SDK of ${enumerated([...empty])} wrote nothing. The C++ SDK buffers its output, except in the simulator.`,
       redirected.size > 0 &&
-        `The adapter sets ${enumerated([...redirected])}, so what is written there was not checked.`,
+        `The adapter sets ${enumerated([...redirected])}, so the assertions written there were not checked.`,
       unreadable.count > 0 && `${count(unreadable.count, 'line')} could not be read. First ${unreadable.first}`,
       leftOut > 0 &&
         `${count(leftOut, 'line')} of further assertions could not be recorded: do not put variable values into assertion messages.`,
@@ -171,7 +171,7 @@ export class SdkReports {
 function describeSilenced(machines: readonly MachineId[]): string[] {
   if (machines.length === 0) return [];
   return [
-    `The assertions of ${enumerated(machines)} were not checked: an SDK gives them to ${SDK_LIBRARY}, which exists there.`,
+    `The assertions of ${enumerated(machines)} were not checked: the SDK finds ${SDK_LIBRARY}, and reports to that library instead of Assay.`,
     `Remove that file, or make a fresh run in the simulator or in Docker, where Assay replaces it. To do without assertions, set ${LOCAL_VARIABLE} to '' in the adapter.`,
   ];
 }

@@ -159,7 +159,11 @@ function loadOf(nemesis: Nemesis, { load, episode, cue }: RoundOptions, { run }:
   const owner = `nemesis ${nemesis.name} with load=${load}`;
   if (!episode) throw new AssayError('bad-option', `${owner} needs an episode number`, 'Add episode=1.');
   if (run.nodeClients)
-    throw new AssayError('bad-option', `${owner} cannot restrict the clients of each node`, 'Give --node-clients 0.');
+    throw new AssayError(
+      'bad-option',
+      `${owner} cannot restrict the clients that are pinned to nodes`,
+      'Give --node-clients 0.',
+    );
   if (cue !== 'ack' || load === 'updates') return load;
   throw new AssayError(
     'bad-option',

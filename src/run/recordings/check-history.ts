@@ -175,7 +175,9 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);
   }
   if (model === 'bank' && concluded.checker === 'bank-totals') {
-    notes.push('only the totals were checked: the order of the transfers needs the balances from --initial');
+    notes.push(
+      'only the totals were checked: to check the order of the transfers, pass the starting balances with --initial',
+    );
   }
   const answers = requests.conclude();
   const service = next.done ? await neverSucceeded.conclude(options.model ? undefined : files[0]) : { notes: [] };

@@ -90,7 +90,7 @@ function unchecked(what: string, { name }: Checker, cause: unknown): AssayError 
   return new AssayError(
     'bad-file',
     `${what} could not be checked by ${name}: ${messageOf(cause)}`,
-    'This step or an earlier one lacks a field, or has one of another type. A partial trace of Raft needs --spec raft.',
+    'This step or an earlier one lacks a field, or has a field of the wrong type. A partial trace of Raft needs --spec raft.',
     { cause },
   );
 }

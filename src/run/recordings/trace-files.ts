@@ -97,7 +97,10 @@ export class TraceFiles {
       for (const { text } of lines) size += Math.max(text.length, 100);
       if (size > TRACE_LIMITS.piped) {
         const most = grouped(TRACE_LIMITS.piped / 1024 / 1024);
-        throw beyondLimit(`${file} is a pipe with more than ${most} MB`, 'Save the trace to a file, and name that.');
+        throw beyondLimit(
+          `${file} is a pipe with more than ${most} MB`,
+          'Save the trace to a file, and pass that file.',
+        );
       }
       kept.push(lines);
       yield lines;

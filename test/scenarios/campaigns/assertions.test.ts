@@ -39,7 +39,7 @@ describe("a campaign's list of assertions", () => {
     expect(describeAssertions(record.assertions)).toBe(
       'The program reported 4 assertions: 1 never reached, 1 never true, 2 held. ' +
         'Untested assertions, which the verdict does not cover: "deep" (server/store.js:12), "huge" (server/store.js:12). ' +
-        'The program does not declare all of its assertions, so Assay cannot know of others that were never reached.',
+        'The program does not declare all of its assertions, so Assay cannot list every assertion that was never reached.',
     );
     expect(renderCampaignHtml(record)).toMatch(/huge<br>.*?never true/);
   });

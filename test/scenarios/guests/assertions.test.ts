@@ -170,7 +170,7 @@ describe("a guest's own assertions", () => {
     });
     expect(check).toMatchObject({
       caveat: 'warning',
-      summary: 'The adapter sets ANTITHESIS_SDK_LOCAL_OUTPUT, so what is written there was not checked.',
+      summary: 'The adapter sets ANTITHESIS_SDK_LOCAL_OUTPUT, so the assertions written there were not checked.',
     });
   });
 

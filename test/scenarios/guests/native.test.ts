@@ -60,7 +60,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     async () => {
       const { checks, facts } = await performTrial(etcdRun(1, 10, []), comparing(environment, undefined, true));
       const check = checks.find(({ checker }) => checker === 'determinism');
-      expect(check?.summary).toContain('Later ones were not compared');
+      expect(check?.summary).toContain('Later events were not compared');
       expect(check?.facts.events).toBeGreaterThan(5000);
       expect(check?.facts.events).toBeLessThan(Number.parseInt(facts.systemCalls ?? '', 10));
     },

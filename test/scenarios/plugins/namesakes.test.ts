@@ -84,7 +84,9 @@ describe("a plugin with the name of one of Assay's own", () => {
   it("is refused in containers if it is a protocol, because Assay's own would run there", async () => {
     const members = "node: { kind: 'hosted', create: (context) => own.node.create(context) }";
     const catalogue = await loadCatalogue(folderWith({ 'systems/raft.mjs': copyOf('src/systems/raft', members) }));
-    await expect(run({ ...SHORT, backend: 'docker' }, { catalogue })).rejects.toThrow('has only the protocols of');
+    await expect(run({ ...SHORT, backend: 'docker' }, { catalogue })).rejects.toThrow(
+      'built-in TypeScript protocols can run',
+    );
   });
 });
 

@@ -179,7 +179,7 @@ it('other nodes read first only with a restricted load, and their command says i
 it.each([
   [{ load: 'reads' }, { audits: false }, 'nemesis kill with load=reads needs an episode number'],
   [{ load: 'none', episode: '1', cue: 'ack' }, {}, 'sends no updates, so cue=ack would never trigger'],
-  [{ load: 'none', episode: '1' }, { nodeClients: 2 }, 'cannot restrict the clients of each node'],
+  [{ load: 'none', episode: '1' }, { nodeClients: 2 }, 'cannot restrict the clients that are pinned to nodes'],
 ])('a load that cannot be had is refused (%#)', async (options, others, message) => {
   await expect(planRun(run([], { nemeses: [{ name: 'kill', options }], ...others }), CATALOGUE)).rejects.toThrow(
     message,

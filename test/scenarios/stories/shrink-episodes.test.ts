@@ -66,7 +66,7 @@ it('the tries of a stuck cluster wait only briefly for it, and the last one as l
   expect(best.record.story?.at(-1)).toContain('within 33.00 s');
   const unconfirmed = { ...best, record: { ...best.record, options: { ...best.options, recoveryMs: 2000 } } };
   expect(whyGivenUp(failure, best, undefined)).toBeUndefined();
-  expect(whyGivenUp(failure, unconfirmed, undefined)).toContain('which got only 2.00 s to recover');
+  expect(whyGivenUp(failure, unconfirmed, undefined)).toContain('the cluster got only 2.00 s to recover');
 });
 
 it('a try gives its run for another failure only if that is asked for', async () => {

@@ -156,7 +156,9 @@ describe('the known failures that a hunt offers', () => {
       const known = { failures: [{ ...failure, with: ['restart'], ...entry }] };
       return describeAlsoFound({ failure, signs: [] }, { known } as unknown as CampaignRecord);
     };
-    expect(saidWith({})).toEqual([expect.stringContaining('known only with restart, but occurred without')]);
+    expect(saidWith({})).toEqual([
+      expect.stringContaining('known only with restart, and this occurrence does not meet'),
+    ]);
     expect([saidWith({ place: undefined }), saidWith({ after: 'panic' })]).toEqual([[], []]);
   });
 

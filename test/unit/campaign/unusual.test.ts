@@ -147,7 +147,7 @@ describe('a failing run', () => {
     );
     const beginnings = { ...tally(1), episodes: 3 };
     expect(renderUnusual(compared(lines, { beginnings }), 200)).toContain(
-      '3 valid episodes from before violations. With so few',
+      '3 valid episodes from before violations. With so little to compare',
     );
     const tainted = { ...beginnings, ...tally(1, { 'bad header': [1] }) };
     expect(textsOf(compared(lines, { beginnings: tainted, valid: tally(9) }))).toEqual([]);
@@ -158,7 +158,7 @@ describe('a failing run', () => {
     const valid = tally(5, { retrying: [5, 4], 'slow disk': [1], 'late vote': [1], 'long queue': [1] });
     const beginnings = { ...tally(1, { retrying: [1, 6] }), episodes: 3 };
     expect(renderUnusual(compared([logged(3, 'retrying', 900)], { valid, beginnings }), 200).split('\n')).toEqual([
-      '  What is unusual. Compared with 5 valid runs and 3 valid episodes from before violations. Even a valid run has about 1 line or function that no other run has.',
+      '  What is unusual. Compared with 5 valid runs and 3 valid episodes from before violations. Even a valid run has about 1 line or function that no other run has, so a difference may be chance.',
       '   - 3.000 s: n2 logs “retrying”, the first of 900 times; at most 6 times in a valid run or episode',
     ]);
   });
@@ -169,7 +169,7 @@ describe('a failing run', () => {
     const drawn = { preVote: 'true', reads: 'log', election: '37ms', batch: '900' };
     expect(renderUnusual(compared([], { valid, failing }, { drawn, kept: ['election'] }), 200).split('\n')).toEqual([
       '  All 4 runs that first failed this way used `--pre-vote true`, but only 5 of 50 valid runs did.',
-      '  Shrinking could not reset `--election 37ms`. The failure needs it, or the timing that it gives.',
+      '  Shrinking could not reset `--election 37ms`. The failure needs this option, or the timing that it causes.',
     ]);
     expect(compared([], { valid }, { drawn })).toBeUndefined();
   });

@@ -49,7 +49,7 @@ async function atEngine(host: string, engine: string): Promise<PublishedPorts> {
   const wayOut =
     `The engine publishes the ports of containers at its own address, ${address}, with port numbers that it ` +
     'chooses. Name the engine by an address of its machine and let these ports through its firewall, or use ' +
-    'DOCKER_HOST=ssh://USER@HOST, which needs neither.';
+    'DOCKER_HOST=ssh://USER@HOST, which needs no open ports.';
   return at(isOfThisMachine(address) ? LOOPBACK : address, wayOut);
 }
 

@@ -9,13 +9,13 @@ export function adviceForNoAnswer({ address, chosenBy }: EngineChoice, complaint
   }
   if (/HTTPS server|wrong version number|certificate/i.test(complaint)) {
     return (
-      'With TLS an engine is selected by DOCKER_HOST, DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, the folder of ca.pem, ' +
-      `cert.pem and key.pem; without TLS by DOCKER_HOST alone. Or ${elsewhere}.`
+      'If the engine uses TLS, set DOCKER_HOST, DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, the folder of ca.pem, ' +
+      `cert.pem and key.pem. Otherwise set only DOCKER_HOST. Or ${elsewhere}.`
     );
   }
   if (address.startsWith('ssh:') && /open failed|prohibited/.test(complaint)) {
     return (
-      'The SSH connection works, but reaches no engine: one must run there, and the SSH server must allow forwarding ' +
+      'The SSH connection works, but reaches no engine. Docker must be running on that host, and the SSH server must allow forwarding ' +
       `(AllowTcpForwarding yes in its sshd_config). Or ${elsewhere}.`
     );
   }

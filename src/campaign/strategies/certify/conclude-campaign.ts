@@ -84,7 +84,7 @@ function judgeTogether(
     const evidence = judged();
     return {
       ...evidence,
-      summary: `${evidence.summary} ${share}, which repeat others with more seeds or other options.`,
+      summary: `${evidence.summary} ${share}, which only vary the seeds or options of other runs.`,
     };
   }
   const more = untested.length > MAX_NAMES ? ` and ${grouped(untested.length - MAX_NAMES)} more` : '';

@@ -138,7 +138,8 @@ function describeTiming(timing: Calibration | undefined): string {
 }
 
 function describeGuests(twice = 0, changedAfter: number | undefined): string {
-  const same = twice > 0 ? ` ${count(twice, 'run')} began with the same events when run twice.` : '';
+  const same =
+    twice > 0 ? ` ${count(twice, 'run')} began with the same events when repeated to check determinism.` : '';
   if (changedAfter === undefined) return same;
   return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to test only the current one.`;
 }

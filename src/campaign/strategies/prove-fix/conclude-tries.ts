@@ -75,7 +75,7 @@ export function describePlan(tried: TriedFailure, tryMs: number | undefined): st
   const time = tryMs
     ? ` That takes at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
     : '';
-  return `${nameOf(tried.failure)}: ${tries(reached)} must reach the situation that triggered the bug, and pass.${time} ${describeBefore(tried)}`;
+  return `${nameOf(tried.failure)}: ${tries(reached)} must reach the situation that triggered the bug, without failing.${time} ${describeBefore(tried)}`;
 }
 
 function describe(tried: TriedFailure, after: Measurement): string {
@@ -94,7 +94,7 @@ function describeGone(tried: TriedFailure, after: Measurement): string {
   const evidence =
     lacking(after, before).otherCourse > 0
       ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
-      : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed, as did ${grouped(after.wide)} at a different pace.`;
+      : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. So did ${tries(after.wide)} at a different pace.`;
   return `${confidence}. ${evidence} ${describeBefore(tried)}`;
 }
 

@@ -92,7 +92,7 @@ export function failuresOfSearch({ id, failures = [] }: CampaignRecord, results:
       if (path) return await failureInRun(new RunFolder(path), failure);
       const options: RunOptions | undefined = found.smallest?.options;
       if (options && episodesIn(options) === 0) return { failure, options };
-      const wayOut = `Put its runs next to it, or name a ${SCHEDULE_FILE}.`;
+      const wayOut = `Put the campaign's run folders next to the campaign's folder, or name a ${SCHEDULE_FILE}.`;
       throw new AssayError('not-found', `no run of ${id} with ${failure.rule} is in ${results}`, wayOut);
     }),
   );

@@ -236,7 +236,7 @@ class RaftSafety implements Checker {
       ...this.timers?.conclude(),
       ...violations.byRule(),
     };
-    const consumed = `${count(this.events, 'trace event')} with ${count(cluster.leaders.size, 'leader')} and ${count(cluster.highestCommit, 'committed entry')}`;
+    const consumed = `${count(this.events, 'trace event')} with ${count(cluster.leaders.size, 'successful election')} and ${count(cluster.highestCommit, 'committed entry')}`;
     return verdictOnTrace({
       checker: this.name,
       facts,

@@ -77,7 +77,10 @@ export function usualCommand({ program, image }: Written, place: Place): Command
     return ({ options }) => [fileOf(options).replace(/.*[\\/]/, '')];
   }
   if (!isObject(image) || 'name' in image) return () => [];
-  throw place.error(`has no ${place.name('command')}`, 'Add it: only a named image has a command of its own.');
+  throw place.error(
+    `has no ${place.name('command')}`,
+    'Add the command. You can omit it only for an image with a `name`, which has a default command.',
+  );
 }
 
 export function completeCommand(given: CommandOf, node: Written, place: Place): CommandOf {

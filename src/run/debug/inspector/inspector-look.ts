@@ -101,7 +101,7 @@ export class InspectorLook implements Look {
     if (!script?.hasWorker)
       throw new AssayError('bad-argument', `${id} has no process to inspect at that moment`, 'Give another --at.');
     const state = nodes.get(id)?.alive
-      ? 'The call stack has a frame with the variables of each of its files.'
+      ? 'The call stack has one frame for each source file, with the variables of that file.'
       : 'It is down now; breakpoints work after its restart.';
     return { hint: `This is ${id}; --node chooses another. ${state}`, order: (order) => script.order(order) };
   }

@@ -49,7 +49,7 @@ export function packetsLook(path: string, print: (line: string) => void): Look {
 function describeCapture(path: string, { counts }: Capture): string[] {
   const kinds = NOUNS.flatMap(([kind, noun]) => (counts[kind] > 0 ? [count(counts[kind], noun)] : []));
   const ofMessages =
-    "These nodes exchange messages and open no connections. Each message is there as JSON; the clients' operations are in the run's history.";
+    "These nodes exchange messages and open no connections. The capture has each message as JSON; the clients' operations are in the run's history.";
   return [
     `Wrote ${kinds.length > 0 ? enumerated(kinds) : 'no packets'} to ${path}. Open it with: wireshark -N n ${quote(path)}`,
     ...(counts.message > 0 ? [ofMessages] : []),

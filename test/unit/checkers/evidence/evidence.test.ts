@@ -69,6 +69,13 @@ it('the verdict names a nemesis without faults, a missing leader change and a ru
   );
 });
 
+it('the verdict explains that a status without terms hides a re-election', async () => {
+  const withoutTerm = { ...leads(5, 'n1', 1), status: { up: true, role: 'leader' } } as RunEvent;
+  const rest = [kill(20, 1, 'inject'), ...work(30)];
+  expect((await judge(withoutTerm, phase(10, 'load'), ...rest)).summary).toContain('the same node is elected again');
+  expect((await judge(...START, ...rest)).summary).not.toContain('elected again');
+});
+
 it('a deposed leader that still reports to lead is no leader change', async () => {
   const result = await judge(
     ...START,
