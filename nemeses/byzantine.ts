@@ -34,14 +34,14 @@ export default defineNemesis({
       .enum(BEHAVIOURS)
       .optional()
       .describe(
-        'with stay=true: what the traitors do after all other faults have ended; if the traitors are silent, clients need every honest node',
+        'with stay=true: what the traitors do after all other faults have ended; silent tests whether the honest nodes can serve clients on their own',
       ),
     start: z
       .enum(['any', 'copy', 'meeting', 'first'])
       .default('any')
       .meta({ drawn: false })
       .describe(
-        'how a twin (a second copy of a traitor) starts; copy: each copy talks to its own group of nodes at once; meeting: the twin first talks to all honest nodes while clients wait; first: like meeting, and the first twin starts before the workload',
+        'how a twin (a second copy of a traitor) starts; copy: the traitor and its twin immediately talk to separate groups of nodes; meeting: the twin first talks to all honest nodes while clients wait; first: like meeting, but the first twin starts before the workload',
       ),
     cut: z
       .enum(['any', 'true', 'false'])

@@ -24,7 +24,7 @@ export default defineNemesis({
       .default('any')
       .meta({ undrawn: [...STAGES] })
       .describe(
-        'remove one node, replace it with an empty one, remove the leader or two nodes at once, ask a leader that is cut off, shrink to one node, leave a node as a learner, or stay in a joint configuration',
+        'which change to request: remove one node, replace a node with an empty one, remove the leader, remove two nodes at once, request a change from a leader that is cut off, shrink to one node, leave a node as a learner, or stay in a joint configuration',
       ),
   }),
   needs: ({ change }) => (change === 'any' || change === 'deposed' ? ['remove-member', 'cut'] : ['remove-member']),

@@ -30,7 +30,7 @@ export default defineNemesis({
     links: z
       .enum(['any', 'all', 'one-node'])
       .default('any')
-      .describe('all links, or the links of one random node; any: either'),
+      .describe('which links to disturb: all links, or the links of one random node; any: either'),
     delay: durationMs(100)
       .refine(
         (delay) => delay <= LONGEST_DELAY_MS,

@@ -56,10 +56,10 @@ export default defineNemesis({
         'the shapes that shape=any chooses from; jepsen: one node, less than a third, halves and majorities-ring',
       ),
     follow: durationMs(0).describe(
-      'for isolate-leader and leader-minority: also cut off each new leader, within this time after it appears; 0: never',
+      'for isolate-leader and leader-minority: cut off each new leader too, at most this long after it appears; 0: do not cut off new leaders',
     ),
     breaks: durationMs(0).describe(
-      'a connection times out once it has stalled this long, in the simulator; 0: as on Linux, after 15 minutes',
+      'in the simulator, how long a connection may stall before it times out; 0: as on Linux, after 15 minutes',
     ),
   }),
   needs: () => ['cut'],

@@ -24,7 +24,7 @@ export default defineNemesis({
     to: z
       .enum(['any', ...SUCCESSORS])
       .default('any')
-      .describe('the next leader: a node that is up, that lacks the latest entries, that is cut off or that is killed'),
+      .describe('the state of the node that should take over: up, missing the latest entries, cut off, or killed'),
   }),
   needs({ to }) {
     const also = (to === 'any' ? SUCCESSORS : [to]).map((successor) => ALSO[successor]);

@@ -17,9 +17,9 @@ export default defineWorkload({
   options: z.object({
     locks: numberOption(5, { min: 1 }).describe('locks in use'),
     ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of the holder's lease, without renewals"),
-    tries: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of attempts to acquire a lock'),
+    tries: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of operations that try to acquire a lock'),
     renewals: numberOption(50, { min: 1 }).describe(
-      'mean number of renewals of a lock; then it is released, or its holder crashes and lets its lease expire',
+      'mean number of times that a holder renews its lock before it releases the lock or crashes',
     ),
     hold: durationMs(0).describe(
       'how long each holder stalls and relies on its lock without renewing it; with more than `ttl`, two clients hold a lock at once, which no server can prevent',

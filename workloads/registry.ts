@@ -20,7 +20,7 @@ export default defineWorkload({
     ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of an instance's lease, without renewals"),
     discoveries: numberOption(0.5, { min: 0, max: 1 }).describe('share of discoveries'),
     renewals: numberOption(40, { min: 1 }).describe(
-      'mean number of renewals of an instance; then it is unregistered, or crashes and lets its lease expire',
+      'mean number of times that an instance renews its lease before it unregisters or crashes',
     ),
   }),
   needs: ['register', 'renew', 'unregister', 'discover'],

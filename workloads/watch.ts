@@ -29,13 +29,13 @@ export default defineWorkload({
     watches: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of watches'),
     restarts: numberOption(0.2, { min: 0, max: 1 }).describe('share of watches that start again from an old revision'),
     progress: numberOption(0, { min: 0, max: 1 }).describe(
-      'share of watches that ask the server for a progress notification, and end with it',
+      'share of watches that ask the server for a progress notification, and end when it arrives',
     ),
     life: durationMs(0)
       .meta({ lifeOf: 'watch' })
       .describe('a third of the clients keep each watch open for up to this time; 0: all watches are brief'),
     compactions: numberOption(0.01, { min: 0, max: 0.5 }).describe(
-      'share of compactions, which delete the history before a revision',
+      'share of operations that are compactions, which delete the history before a revision',
     ),
   }),
   needs: ['publish', 'watch'],

@@ -182,12 +182,12 @@ class CrashChecker implements Checker {
         `Faults within ${NEAR_US / 1e6} s of the crash: ${faults.map(describeFault).join(', ') || 'none'}.`,
         ...(crash.refused
           ? [
-              `Just before, the simulator had refused these requests of ${node}: ${crash.refused.join(', ')}. Rule that out as the cause.`,
+              `Just before, the simulator had refused these requests of ${node}: ${crash.refused.join(', ')}. Check whether a refused request caused the crash.`,
             ]
           : []),
         ...(hasBadDisk && signalOf(crash) !== 'SIGSEGV'
           ? [
-              'A stop during a disk fault counts as a violation unless the fault affected the node and the node reported the disk error. An error of the language runtime always counts.',
+              'This crash counts as a violation despite the disk fault, because Assay did not recognize it as a deliberate stop. A node that gets a disk error may stop, but it must report that error and must not fail with an error of the language runtime.',
             ]
           : []),
         log.length > 0 ? `Log of ${node}:\n${log.join('\n')}` : `${node} logged nothing.`,

@@ -361,7 +361,7 @@ class StatusChecker implements StatusJudge {
     if (this.blanks.size > 0) {
       const fields = enumerated([...this.blanks].sort().map((field) => `\`${field}\``));
       warnings.push(
-        `The adapter reports 0 as ${fields} while a node has no ${leader}. These reports were not checked. Leave out what is not known.`,
+        `The adapter reports 0 as ${fields} while a node has no ${leader}. These reports were not checked. Omit a field from the status while its value is unknown.`,
       );
     }
     return warnings;
@@ -536,7 +536,7 @@ class StatusChecker implements StatusJudge {
         const name = this.words.term;
         const story = [
           `${node} had reported ${name} ${term.value}, and restarted in ${name} ${lower.value}`,
-          `That is a violation only if it had voted or answered in that ${name}.`,
+          `That is a violation only if the node had voted or answered in that ${name}.`,
         ];
         const reported = { fromUs: term.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };
         const lost = { node, story, reported, timeUs: lower.timeUs };
@@ -600,7 +600,7 @@ class StatusChecker implements StatusJudge {
         ...[...leaders].map(
           ([node, timeUs]) => `${showTime(timeUs)}: ${node} claimed to be ${leader} in ${name} ${term}.`,
         ),
-        `A majority elects each ${leader}, and a node votes once in a ${name}, so that a ${name} has one ${leader}.`,
+        `A majority elects each ${leader}, and a node votes only once per ${name}, so each ${name} has at most one ${leader}.`,
         APPLIED_TERM,
       ],
       operations: [],

@@ -49,7 +49,7 @@ export default defineSystem({
         .default('v1')
         .meta({ drawn: ['v1', 'v2', 'joint', 'joint'] })
         .describe(
-          'change members by ConfChange, by ConfChangeV2, or through a joint configuration that the library leaves',
+          'change members by ConfChange, by ConfChangeV2, or through a joint configuration that the library ends automatically',
         ),
       stepDownOnRemoval: flag(true).describe(
         'StepDownOnRemoval (from 3.6); otherwise the node transfers its leadership',
@@ -60,7 +60,9 @@ export default defineSystem({
       ),
       preVote: flag(false).describe('PreVote: ask for votes before raising the term'),
       checkQuorum: flag(true).describe('CheckQuorum: leaders step down without a majority'),
-      electionTimeoutMs: durationMs(500).describe('shortest election timeout; ElectionTick is this time in heartbeats'),
+      electionTimeoutMs: durationMs(500).describe(
+        'shortest election timeout; ElectionTick is this time divided by the heartbeat interval',
+      ),
       heartbeatMs: durationMs(100).describe('time between ticks, each with a heartbeat'),
       snapshotEntries: wholeNumber(50, { min: 1 }).describe('applied entries between snapshots'),
       trailingEntries: wholeNumber(20, { min: 0 }).describe(

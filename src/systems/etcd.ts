@@ -50,7 +50,7 @@ const optionsSchema = z
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
     // etcd 3.4 keeps 5,000 entries behind a snapshot, and has no flag for that. But it loads none of them at a start.
     snapshotCount: wholeNumber(100_000, { min: 2 }).describe(
-      'entries between snapshots; before 3.6, a short run sends one only from a leader that has restarted',
+      'entries between snapshots; before etcd 3.6, only a restarted leader sends a snapshot in a short run',
     ),
     catchUpEntries: wholeNumber(5000, { min: 1 }).describe('entries that stay in the log after a snapshot (from 3.6)'),
     compactionBatch: wholeNumber(1000, { min: 1 }).describe('revisions that a compaction deletes at a time (from 3.6)'),
@@ -170,7 +170,7 @@ export default defineSystem({
       // Offer an upgrade only from 3.4 to 3.5, because a cluster with only 3.5 members does not accept a 3.4 member.
       otherVersion: ({ release, image, bin }) =>
         release === OWN_RELEASE && (image ?? bin) === undefined ? { release: 'trixie' } : undefined,
-      keepsMembers: 'without its last member of the old version, an etcd cluster does not accept that version again',
+      keepsMembers: 'once all members are upgraded, an etcd cluster no longer accepts the old version',
       reported: readRelease,
     },
   },

@@ -18,7 +18,7 @@ const options = z
     ),
     ...timeoutOptions(defaults),
     resendMs: durationMs(defaults.resendMs).describe(
-      'resend a missing entry once a message that was sent this much later has arrived',
+      'resend an entry if it is still missing when a message sent this much later has arrived',
     ),
     snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe('executed entries between snapshots'),
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(

@@ -51,9 +51,11 @@ const options = z
       .optional()
       .describe('a known bug to enable'),
     viewChangeTimeoutMs: durationMs(defaults.viewChangeTimeoutMs).describe(
-      'time without the execution of a request after which a replica changes the view; doubles with each failed view',
+      'how long a replica waits for a request to execute before it starts a view change; doubles with each failed view',
     ),
-    retryMs: durationMs(500).describe('time without an answer after which a client sends its request to all replicas'),
+    retryMs: durationMs(500).describe(
+      'how long a client waits for an answer before it sends its request to all replicas',
+    ),
     statusMs: durationMs(defaults.statusMs).describe(
       'time between status messages, which tell other replicas what to send again',
     ),
@@ -74,7 +76,7 @@ const options = z
     maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
       .meta({ drawn: false })
       .describe(
-        'clients whose last reply a replica remembers; with fewer than the default, clients often change their names',
+        'number of clients whose last reply a replica remembers; below the default, clients also often switch to new names',
       ),
   })
   .refine(({ checkpointInterval, logWindow }) => logWindow >= 2 * checkpointInterval, {

@@ -25,7 +25,7 @@ const optionsSchema = z
     batch: flag(true).describe('appendEntriesUseBatch: entries wait for the next heartbeat'),
     fork: flag(true).describe('useFork: a child process writes the snapshot'),
     files: flag(true).describe('journalFile and fullDumpFile; without them, a node must not restart'),
-    waitForLeader: flag(false).describe('commandsWaitLeader: a node without a leader keeps requests'),
+    waitForLeader: flag(false).describe('commandsWaitLeader: a node queues requests until it knows a leader'),
     readOnlyNodes: flag(false).describe('each server also runs a read-only node, which gets every second request'),
     source: z.string().min(1).optional().describe('a checkout of bakwc/PySyncObj'),
     ...ownServerOptions({ image: 'python3 and PySyncObj', bin: 'folder of the package pysyncobj' }),

@@ -42,7 +42,7 @@ const options = z
       .default(defaults.membershipChanges)
       .describe('add and remove one server at a time, or any number through joint consensus (thesis §4)'),
     messageVersion: wholeNumber(defaults.messageVersion, { min: 1, max: 2 }).describe(
-      'version of the messages that nodes send: 1 has no hint where two logs differ',
+      'version of the messages that nodes send: in version 1, a rejection does not say where the two logs differ',
     ),
     maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
       .meta({ drawn: [8, 24, defaults.maxSessions, defaults.maxSessions] })

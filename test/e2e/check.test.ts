@@ -57,7 +57,7 @@ describe("assay check of another tool's history", () => {
   });
 
   it.each([
-    [['check', 'two.edn'], /two\.edn, line 3, column 1: an operation needs a type/, /Correct or remove it/],
+    [['check', 'two.edn'], /two\.edn, line 3, column 1: an operation needs a type/, /Correct or remove the record/],
     [['check', 'what.edn'], /\(elect\) belong to: no model/, /Name the model with --model: cas-register/],
     [['check', 'txn.edn'], /txn\.edn, line 3.*must return a list, not 7/, /list-append or rw-register/],
     [['check', 'text.md'], /does not look like a history/, /--format/],

@@ -58,7 +58,9 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
       verdict === 'invalid' || (verdict === 'valid' && Object.keys(counts.faults).length === 2);
     const record = await searchFor(hasBoth, (seed) => runInDocker(seed, args));
     expect(Object.keys(record.counts.faults).sort()).toEqual(['delay', 'loss']);
-    expect(record.narrative.join(' ')).toContain('not supported here: duplicate and reorder of packet');
+    expect(record.narrative.join(' ')).toContain(
+      'of packet are not supported here, so they were not tested: duplicate and reorder',
+    );
     expect(record.verdict).toBe('valid');
   });
 });

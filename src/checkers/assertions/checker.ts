@@ -59,8 +59,9 @@ export class AssertionChecker implements Checker {
     const verdict = first ? `${first.title}${more}.` : `No assertion was broken, and ${facts.held} held.`;
     const excuses = [
       excused.size > 0 &&
-        `Not counted as violations, because they report an injected disk error: ${[...excused].join(', ')}. An SDK reports no later failure of these assertions in the same process.`,
-      ofTraitors.size > 0 && `Not counted as violations, because a traitor broke them: ${[...ofTraitors].join(', ')}.`,
+        `These assertions only reported an injected disk error, so they are not counted as violations: ${[...excused].join(', ')}. An SDK reports only the first failure of an assertion in each process, so later failures would go unnoticed.`,
+      ofTraitors.size > 0 &&
+        `These assertions failed on a traitor, so they are not counted as violations: ${[...ofTraitors].join(', ')}.`,
     ].filter((sentence) => sentence !== false);
     return {
       checker: this.name,

@@ -89,7 +89,7 @@ class WatchedEventsChecker extends StepChecker {
       written === 0 || events === 0
         ? 'No watch delivered an event, so there is nothing to check.'
         : unseen.length > 0
-          ? `At the end of the run, no watch of ${unseen.join(', ')} delivered the last events, so they may be lost or late.`
+          ? `At the end of the run, no watch of ${unseen.join(', ')} delivered the last events. Those events may be lost or late.`
           : undefined;
     return this.result('Wrong events', this.counts, {
       verdict: doubt === undefined ? 'valid' : 'unknown',

@@ -89,7 +89,7 @@ class ReportChecker implements LinearizabilityChecker {
     const result = await checker.conclude(deadline.leftMs());
     this.found = checker.details();
     const remarks = [
-      `${count(unordered, 'answer')} had no revision, so the checker searched for an order. Reads of older revisions and compactions were only compared with the answers that have one.`,
+      `${count(unordered, 'answer')} had no revision, so the checker searched for an order. Reads of older revisions and compactions were only compared with the answers that have a revision.`,
       ...(missing ? [missing.text] : []),
       ...this.skipped(),
     ];
@@ -161,7 +161,7 @@ class ReportChecker implements LinearizabilityChecker {
     return [
       ...(unsupported.size > 0
         ? [
-            `Results of ranges with ${[...unsupported].sort().join(', ')} were not checked, because this is not supported.`,
+            `Results of ranges with ${[...unsupported].sort().join(', ')} were not checked, because Assay does not support such ranges.`,
           ]
         : []),
       ...(bare > 0 ? [`${count(bare, 'answer')} had no result that could be checked.`] : []),
@@ -199,5 +199,5 @@ function lacksRevision({ input, output }: EtcdOperation): boolean {
 }
 
 function warningOf(suspicious: readonly Contradiction[]): string {
-  return `Nothing explains ${count(suspicious.length, 'refused read')}, which etcd's own tests do not check: ${suspicious[0]?.title}.`;
+  return `Nothing explains ${count(suspicious.length, 'refused read')}: ${suspicious[0]?.title}. etcd's own tests do not check refused reads.`;
 }

@@ -61,5 +61,5 @@ export function missingClients(
   const cause = certain
     ? "other clients' operations are missing, so the answers were only compared with each other, key by key"
     : "either other clients' operations are missing, or the store made changes that nobody asked for";
-  return { certain, text: `${evidence}: ${cause}. Check the folder of the whole report.` };
+  return { certain, text: `${evidence}: ${cause}. To include all clients, pass the folder of the whole report.` };
 }

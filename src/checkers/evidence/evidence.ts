@@ -215,7 +215,7 @@ class EvidenceChecker implements Checker {
     if (!first) return [];
     const faults = count(this.unconfirmed.length, 'fault');
     return [
-      `Not counted, because Assay could not confirm the effect: ${faults}, first the ${first.fault.kind} at ${showTime(first.timeUs)}.`,
+      `Assay did not count ${faults} whose effect it could not confirm. The first was the ${first.fault.kind} at ${showTime(first.timeUs)}.`,
     ];
   }
 
@@ -342,7 +342,7 @@ class EvidenceChecker implements Checker {
     const leftOut = all.filter(({ isSpared }) => !isSpared);
     const unsupported = [...new Set(leftOut.map(({ nemesis }) => nemesis))].map((name) => {
       const kinds = leftOut.filter(({ nemesis }) => nemesis === name).map(({ kind }) => kind);
-      return `Not tested, because it is not supported here: ${enumerated([...new Set(kinds)])} of ${name}.`;
+      return `These faults of ${name} are not supported here, so they were not tested: ${enumerated([...new Set(kinds)])}.`;
     });
     return [...unsupported, ...spared];
   }

@@ -133,7 +133,7 @@ class GuaranteeChecker implements Checker {
     if (this.kind.check(operations, { key, assumed, initial: sum }).verdict === 'invalid') return found;
     return {
       ...found,
-      summary: `${found.summary} With the initial value ${sum} it would be correct: set it with --initial ${sum}.`,
+      summary: `${found.summary} With the initial value ${sum} the history would be correct: set it with --initial ${sum}.`,
     };
   }
 

@@ -76,7 +76,7 @@ export class UnstatedGuarantee<Name extends string> implements Checker {
     if (kept === undefined) {
       const weakest = candidates.at(-1)?.name as Name;
       const result = results.get(weakest) as CheckResult;
-      const note = `The history does not say which guarantee applies. It violates ${wrong}: ${why} Whether it satisfies ${weakest} is undecided: ${result.summary} Choose with --model ${wrong} or --model ${weakest}.`;
+      const note = `The history does not say which guarantee applies. It violates ${wrong}: ${why} Assay could not decide whether the history satisfies ${weakest}: ${result.summary} Choose with --model ${wrong} or --model ${weakest}.`;
       return this.concluded(weakest, { ...result, verdict: 'unknown', summary: note });
     }
     if (assumed.verdict === 'valid') {

@@ -183,8 +183,8 @@ export class FormSplitter {
       place,
       what,
       this.syntax === 'edn'
-        ? 'Each operation must be a map such as {:process 0, :type :invoke, :f :read, :value nil}. Correct or remove it, then check again.'
-        : 'Each operation must be an object such as {"process":0,"type":"invoke","f":"read","value":null}. Correct or remove it, then check again.',
+        ? 'Each operation must be a map such as {:process 0, :type :invoke, :f :read, :value nil}. Correct or remove the record, then check again.'
+        : 'Each operation must be an object such as {"process":0,"type":"invoke","f":"read","value":null}. Correct or remove the record, then check again.',
     );
   }
 }

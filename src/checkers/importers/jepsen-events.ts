@@ -128,7 +128,7 @@ export class JepsenEvents {
     }
     if (this.untimed && this.originNs === undefined) {
       notes.push('the records have no timestamps: each counts as one millisecond, so "0.012 s" is record 12');
-    } else if (this.untimed) notes.push('some records have no time: each counts as right after the one before it');
+    } else if (this.untimed) notes.push('some records have no time: each is placed directly after the previous record');
     return [...notes, ...this.unusedOptions()];
   }
 
@@ -389,7 +389,7 @@ export class JepsenEvents {
         this.file,
         place,
         `according to the times, process ${process} invokes an operation before the one in ${first} has returned: these are several runs, or several clients with the same number`,
-        'Check each run separately. If the clients of one run have a file each, name them all: assay check client-1.json client-2.json',
+        'Check each run separately. If each client of one run has its own file, pass all the files: assay check client-1.json client-2.json',
       );
     }
     return malformedAt(

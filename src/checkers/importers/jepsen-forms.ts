@@ -71,7 +71,7 @@ export class JepsenForms implements Importer {
           this.file,
           form,
           `${record}: ${excerpt(form.text)}`,
-          'Correct or remove it, then check again.',
+          'Correct or remove the record, then check again.',
         );
       }
       records.push(record);

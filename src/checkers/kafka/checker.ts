@@ -85,7 +85,7 @@ function doubtAbout(observations: Observations, polled: number, unpolled: number
     return `${count(oddAnswers.length, 'answer')} cannot be read. The first is the answer to the ${f} of process ${process} at ${showTime(timeUs)}: ${answer}.`;
   }
   if (unpolled > 0 && unrecordedPolls > 0) {
-    return `The history lacks the answers of ${count(unrecordedPolls, 'successful poll')}, and no other poll returned ${count(unpolled, 'acknowledged message')}. Maelstrom's history.txt has those answers: name the run's folder.`;
+    return `The history lacks the answers of ${count(unrecordedPolls, 'successful poll')}, and no other poll returned ${count(unpolled, 'acknowledged message')}. Maelstrom's history.txt has those answers, so pass the run's folder.`;
   }
   if (unpolled > 0 && isInFinalPolls) {
     return `No poll returned ${count(unpolled, 'acknowledged message')}, but the final polls did not finish.`;
@@ -109,6 +109,6 @@ function warningsAbout(observations: Observations, unpolled: number): string[] {
     openFinalPolls.size > 0 && `${count(openFinalPolls.size, 'final poll')} did not succeed.`,
     neverSucceeded(shownCommits) && 'list_committed_offsets never showed an offset that had been committed.',
     unjudged > 0 &&
-      `Not checked: ${count(unjudged, 'committed offset')} after a poll that may have committed without reporting which offsets.`,
+      `Not checked: ${count(unjudged, 'committed offset')} after a poll that may have committed offsets without reporting them.`,
   ].filter((warning) => typeof warning === 'string');
 }

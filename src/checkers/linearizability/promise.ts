@@ -41,7 +41,7 @@ export function judgedByPromise(
   }
   const [first] = relevant;
   if (verdict === 'unknown' || first === undefined) {
-    const why = relevant.find((each) => each.verdict === 'unknown')?.reason ?? 'the history is too long to decide it';
+    const why = relevant.find((each) => each.verdict === 'unknown')?.reason ?? 'the history is too long for that check';
     const summary = `Not linearizable, and it is undecided whether the history satisfies ${name}: ${why}.`;
     return { ...linearizability, verdict: 'unknown', summary, anomalies: [], facts };
   }
@@ -65,6 +65,6 @@ function anomalyOf(
   const described = describeObjectViolation({ key, minimal, operations: operations.map(operationAt) });
   if (core === undefined) return { ...described, kind, title: reason };
   const few = describeObjectViolation({ key, minimal, operations: core.map(operationAt) }).story.slice(0, -1);
-  const rest = `Together with ${count(operations.length - core.length, 'more operation')}, no order explains these results.`;
+  const rest = `No order explains these results together with the results of ${count(operations.length - core.length, 'more operation')}.`;
   return { ...described, kind, title: reason, brief: [...few, rest] };
 }

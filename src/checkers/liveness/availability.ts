@@ -161,7 +161,7 @@ export class Availability implements ProgressRule {
       return {
         ...base,
         verdict: 'unknown',
-        summary: `The history ends ${formatDuration(this.lastUs - recoveryAt)} after all faults were healed, before the time for recovery was over.`,
+        summary: `The history ends ${formatDuration(this.lastUs - recoveryAt)} after all faults were healed, so the cluster did not get its full time to recover.`,
         anomalies: [],
       };
     }

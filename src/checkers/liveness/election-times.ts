@@ -100,7 +100,7 @@ export class ElectionTimes {
             ({ former, fromUs }) =>
               `${showTime(fromUs)}: a healthy cluster lost its ${words.leader} ${former}. ${limit} later, it had no new one.`,
           ),
-        `That happened ${slow.length} of ${ended.length} times. Split votes explain it in at most ${Math.round(100 * mostSlow)} % of the cases.`,
+        `That happened ${slow.length} of ${ended.length} times. Split votes can explain such a delay in at most ${Math.round(100 * mostSlow)} % of elections.`,
       ],
       operations: [],
       nodes: [first.former],

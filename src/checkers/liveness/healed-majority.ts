@@ -132,7 +132,7 @@ export class HealedMajority implements ProgressRule {
     const [first] = anomalies;
     if (first && !this.hasEnded) {
       const summary =
-        'The run was interrupted, so it is not known whether a fault had begun when the nodes stopped making progress.';
+        'The run was interrupted. The nodes stopped making progress, but the cause may be a fault that was not yet recorded.';
       return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };

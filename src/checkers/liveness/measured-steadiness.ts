@@ -33,7 +33,7 @@ export function measuredSteadiness(
       const result = judging.rule.conclude();
       if (result.verdict === 'valid') return result;
       const found = result.anomalies[0]?.title;
-      const measured = `The limits follow from a measured election of ${formatDuration(judging.electionUs)}`;
+      const measured = `Assay estimated the time limits from a measured election of ${formatDuration(judging.electionUs)}`;
       const summary = `Suspicious: ${found}. ${measured}. Declare \`electionMs\` in the adapter to make this a violation.`;
       const said =
         found === undefined ? ({ caveat: 'not-judged' } as const) : ({ caveat: 'warning', summary } as const);

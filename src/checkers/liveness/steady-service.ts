@@ -285,7 +285,7 @@ class SteadyServiceChecker implements ProgressRule {
       // Report `unknown` if the run was interrupted. A fault is recorded only after its probe, so the history may lack
       // the fault that caused the violation.
       const summary =
-        'The run was interrupted, so it is not known whether a fault had begun when clients were not served well.';
+        'The run was interrupted. Service to clients was disrupted, but the cause may be a fault that was not yet recorded.';
       return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };

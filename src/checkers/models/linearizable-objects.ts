@@ -189,7 +189,10 @@ function startingEmpty<T extends { readonly name: string }>(model: T, initial: V
   const empty =
     initial === undefined || initial === null || initial === false || initial === '' || isEmptyList(initial);
   if (!empty)
-    throw badInitial(initial, `Leave it out: with the model ${model.name}, every object starts empty (a lock: free).`);
+    throw badInitial(
+      initial,
+      `Leave it out: with the model ${model.name}, every object starts empty, and every lock starts free.`,
+    );
   return model;
 }
 

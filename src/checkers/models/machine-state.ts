@@ -75,6 +75,6 @@ function uncopyable(what: string): AssayError {
   return new AssayError(
     'plugin',
     `the state of the model holds ${what}, which Assay cannot copy`,
-    'Keep it in arrays, maps, sets, and objects or instances whose fields are public.',
+    'Keep the state in arrays, maps, sets, and objects or instances whose fields are public.',
   );
 }

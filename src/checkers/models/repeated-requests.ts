@@ -114,7 +114,7 @@ export class RepeatedRequests {
       }
     }
     if (doubts.length === 0) return { notes };
-    const summary = `${count(differingAnswers, 'update')} got an answer whose value differs from the request: ${doubts[0]}. The history does not say which value was written. The other check assumes the requested one.`;
+    const summary = `${count(differingAnswers, 'update')} got an answer whose value differs from the request: ${doubts[0]}. The history does not say which value was written. The consistency check assumes that the requested value was written.`;
     const facts = { differingAnswers };
     return { check: { checker: 'answers', verdict: 'unknown', summary, anomalies: [], facts }, notes };
   }

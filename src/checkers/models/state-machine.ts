@@ -120,7 +120,7 @@ function appliedOnce<State extends object>(
   } catch (cause) {
     const wayOut = /private/.test(messageOf(cause))
       ? 'Assay cannot copy private fields (#name), so make them public.'
-      : 'The check tries orders that never happened, so answer every operation in every state, with a refusal if necessary.';
+      : 'The check also tries orders that never happened. The model must therefore answer every operation in every state, with a refusal if necessary.';
     throw broken(`threw "${messageOf(cause)}"`, state, operation, wayOut, cause);
   }
   if (outcome?.type === 'fail') return [state, { refusal: outcome.error }];

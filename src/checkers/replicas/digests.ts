@@ -12,7 +12,7 @@ import { RecentUpdates } from './recent-updates.js';
 const KEPT = { indexes: 4096, disputed: 64 } as const;
 
 const UNREPEATED =
-  'That proves nothing, because the nodes were stalled or did not report these digests again: an index and its digest may have been read at different moments.';
+  'The difference proves nothing, because an index and its digest may have been read at different moments. Assay could not confirm it: the nodes were stalled or did not report these digests again.';
 
 /** The latest digest that one process gave for one index. */
 interface Reading {

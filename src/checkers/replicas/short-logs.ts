@@ -142,7 +142,7 @@ export class ShortLogs {
       const excuse = this.excuseOf(setback) ?? (this.oddFall && 'odd-status');
       if (!excuse && this.isProven(setback)) return [];
       const reason = excuse ?? this.faults.reasonForLoss(node, setback.sinceUs, setback.endedUs, timeUs);
-      const story = [returned(setback), 'That is a violation only if it had acknowledged the missing entries.'];
+      const story = [returned(setback), 'That is a violation only if the node had acknowledged the missing entries.'];
       return [{ ...findingAt(ENTRIES_LOST, node, timeUs, story), reason }];
     });
     return this.oddFall ? [{ ...this.oddFall, reason: 'odd-status' }, ...marked] : marked;
@@ -213,7 +213,7 @@ export class ShortLogs {
         ...[end, ...others].map(
           ({ node, timeUs, lastIndex }) => `${showTime(timeUs)}: the log of ${node} ended at index ${lastIndex}.`,
         ),
-        `Any ${this.cluster.quorum} of the ${this.cluster.nodes.length} nodes can serve without others, so one of them must keep each committed entry.`,
+        `Any ${this.cluster.quorum} of the ${this.cluster.nodes.length} nodes can serve on their own, so each such group must include a node that has each committed entry.`,
       ],
       operations: [],
       nodes: [end, ...others].map(({ node }) => node),

@@ -121,7 +121,7 @@ function anomalyOf(
 ): Anomaly {
   const [ending, ...output] = error.split('\n');
   const reason = tellingLine(output);
-  const caution = `${machine} had lost power, and may have lost what earlier commands wrote there without a sync. If they need such files, let them sync, or hunt with --without power.`;
+  const caution = `${machine} had lost power, and may have lost what earlier commands wrote there without a sync. If later commands need those files, sync the files, or hunt with --without power.`;
   const steps = (lines: readonly string[]) => [
     ...(hasLostPower ? [caution] : []),
     `${showTime(invokeUs)}: ${machine} started ${key}.`,

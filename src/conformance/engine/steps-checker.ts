@@ -132,13 +132,14 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     marked: suspect ? found.anomalies().map((each) => ({ ...each, reason: 'incomplete-record' })) : [],
     tooLittle,
     ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Violations of the invariants of ${title}`,
-    remark: suspect ? ` That may be why it seems to break ${suspect.kind}: ${suspect.title}.` : '',
+    remark: suspect ? ` That may be why the trace seems to break ${suspect.kind}: ${suspect.title}.` : '',
     doubts: [
       events === 0 && 'The trace is empty, so no step was checked.',
       doubtForeignEvents(foreign, events, names),
       doubtMissingStarts(silent, consumed),
       doubt,
-      engine.schedule.steps === 0 && `No event of the trace (${consumed}) took a step of the specification.`,
+      engine.schedule.steps === 0 &&
+        `No event of the trace took a step of the specification. The trace has ${consumed}.`,
     ],
     ifValid: [
       steps + left,
@@ -164,12 +165,12 @@ function harnessFailure<Node, Message extends Addressed, Shared>(
   const [violated] = invariants.violations.anomalies();
   if (violated !== undefined) {
     if (second.verdict === 'invalid') return undefined;
-    return `The two checks disagree: by the specification, ${violated.title} (${violated.kind}), but ${second.checker} finds no violation.`;
+    return `The two checks disagree: according to the specification, ${violated.title} (${violated.kind}), but ${second.checker} finds no violation.`;
   }
   const names = [...specification.invariants, ...specification.stepInvariants].map(({ name }) => name);
   const found = second.anomalies.find(({ kind }) => names.includes(kind));
   // Report no disagreement if the engine skipped cuts or events: it may have missed the violation for that reason
   // alone.
   if (found === undefined || skippedCuts + foreign + unread > 0) return undefined;
-  return `The two checks disagree: by ${second.checker}, ${found.title} (${found.kind}), but the specification allows every step and its invariants hold.`;
+  return `The two checks disagree: according to ${second.checker}, ${found.title} (${found.kind}), but the specification allows every step and its invariants hold.`;
 }

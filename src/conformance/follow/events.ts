@@ -137,7 +137,8 @@ export function eventsOf(file: string, records: readonly Recorded[], notes: stri
 
 /** The error for an event that gives a first state in the middle of a file. */
 export function lateInit({ place, action }: ActionEvent): AssayError {
-  const wayOut = 'Check each run on its own. If a node restarts here, name the action for that.';
+  const wayOut =
+    "Check each run on its own. If a node restarts here, record your specification's restart action instead.";
   return new AssayError('bad-file', `${place}: only the first event of a file may be ${action}`, wayOut);
 }
 

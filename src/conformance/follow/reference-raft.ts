@@ -82,8 +82,7 @@ export function convertRaft(records: readonly Recorded[]): Converted {
     try {
       end = conversion.take(json as Event, place);
     } catch (cause) {
-      const wayOut =
-        "Of Assay's own traces, only those of raft are converted. For others, write events with an action.";
+      const wayOut = 'Assay converts its own traces only for raft. For other protocols, write events with an action.';
       throw new AssayError('bad-file', `${place} is not a step of Assay's Raft: ${messageOf(cause)}`, wayOut, {
         cause,
       });
@@ -192,7 +191,7 @@ class Conversion {
         server.durable = event;
         break;
       case 'InstallSnapshot':
-        return `${server.name} installs a snapshot, which the specification does not have`;
+        return `${server.name} installs a snapshot, which the specification does not model`;
       default:
     }
     return undefined;
@@ -211,7 +210,7 @@ class Conversion {
     const { durable } = server;
     const keptVote = term > durable.term || (term === durable.term && [null, votedFor].includes(durable.votedFor));
     if (joinedIndex !== undefined || (!isSame && keptVote && recovered.length >= durable.lastIndex)) {
-      return `${server.name} restarts without state that was not durable, and the specification loses none`;
+      return `${server.name} loses unsynced state in a restart, which the specification does not model`;
     }
     this.restart(server, {
       currentTerm: specified(term),
@@ -257,7 +256,7 @@ class Conversion {
     if (!Number.isInteger(from) || from > server.log.length + 1)
       throw new Error(`the log does not reach index ${from}`);
     if (entries.some(({ configuration }) => configuration))
-      return 'the membership changes, which the specification does not have';
+      return 'the membership changes, which the specification does not model';
     if (server.role !== 'leader') {
       const { from: leader, message } = receivedBy(server);
       if (message.term === server.term && (leader.role !== 'leader' || leader.term !== message.term)) {

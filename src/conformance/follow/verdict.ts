@@ -42,7 +42,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
     const anomalies = stops.flatMap((stop) => (stop.kind === 'undecided' ? [] : [stories.anomaly(stop)]));
     if (doubt === undefined) {
       const summary = isSearched(files)
-        ? `No order of the files' events satisfies ${title}. The best one ends after ${progress}, where no file's next event is allowed.`
+        ? `No order of the files' events satisfies ${title}. The order that gets furthest ends after ${progress}, where no file's next event is allowed.`
         : `The trace diverges from ${title} after ${progress}.`;
       return result('invalid', summary, { anomalies });
     }
@@ -51,7 +51,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
     const wayOut = 'Add "order" to the events, or raise --max-states.';
     return result(
       'unknown',
-      `The files have too many orders to try. ${wayOut} The best one ends after ${progress}.${ends}`,
+      `The files have too many orders to try. ${wayOut} The order that gets furthest ends after ${progress}.${ends}`,
     );
   }
   if (steps === 0)

@@ -51,7 +51,7 @@ export function parallelRaftCheckers(
       doubts: (consumed, { rules }) => ({
         doubt:
           rules.named('ExecuteEntry').times === 0 &&
-          `In the trace (${consumed}), no node executed an entry, so it matched trivially.`,
+          `The trace matched trivially, because no node executed an entry. It has ${consumed}.`,
       }),
     }),
   );

@@ -142,7 +142,7 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
     doubts: (consumed, { receipts: { total: receipts } }) => ({
       doubt:
         (receipts === 0 || coverage.times.executed === 0) &&
-        `In the trace (${consumed}), no honest replica received a message or none executed a batch, so it matched trivially.`,
+        `The trace matched trivially: either no honest replica received a message, or none executed a batch. It has ${consumed}.`,
     }),
   });
   return {

@@ -183,7 +183,11 @@ function invariantOf(specification: QuintSpecification, name: string): LookupDef
   if (definition !== undefined && isInvariant(definition)) return definition;
   if (definition !== undefined) {
     const message = `${name} (${specification.placeOf(definition.id)}) is not an invariant`;
-    throw new AssayError('bad-argument', message, 'Give --invariant a val of type bool, without parameters.');
+    throw new AssayError(
+      'bad-argument',
+      message,
+      'Pass --invariant the name of a val that has type bool and no parameters.',
+    );
   }
   const names = [...specification.definitions].flatMap(([each, found]) => (isInvariant(found) ? [each] : []));
   throw new AssayError(

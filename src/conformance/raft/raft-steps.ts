@@ -58,7 +58,7 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
     doubts: (consumed, { receipts: { total: receipts } }) => ({
       doubt:
         ((receipts === 0 && nodes.length > 1) || !coverage.hasEntries) &&
-        `The trace (${consumed}) has no received message or no appended entry, so hardly any rule was checked.`,
+        `The trace (${consumed}) lacks either received messages or appended entries, so hardly any rule was checked.`,
       tooLittle: receipts === 0 && `A single node receives no message, so hardly any rule was checked (${consumed}).`,
     }),
   });

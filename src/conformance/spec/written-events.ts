@@ -65,7 +65,7 @@ export class WrittenEvents {
     const { leastNodes } = this.protocol;
     if (nodes.length < leastNodes) {
       const what = `the trace mentions ${count(nodes.length, 'node')}, but the specification needs at least ${leastNodes}`;
-      throw new AssayError('bad-argument', what, 'Give the events of all nodes, or say which nodes the cluster has.');
+      throw new AssayError('bad-argument', what, 'Include the events of all nodes, or list the nodes of the cluster.');
     }
     const stranger = [...this.mentioned].find(([id]) => !nodes.includes(id));
     if (stranger !== undefined) {

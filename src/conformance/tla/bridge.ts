@@ -38,8 +38,8 @@ export interface Limits {
   readonly signal?: AbortSignal | undefined;
 }
 
-export const OUT_OF_MEMORY = 'TLC ran out of memory. Give it more, as with JAVA_TOOL_OPTIONS=-Xmx8g.';
-export const OUT_OF_STACK = 'TLC ran out of stack, probably in a recursion without end.';
+export const OUT_OF_MEMORY = 'TLC ran out of memory. Raise the limit, for example with JAVA_TOOL_OPTIONS=-Xmx8g.';
+export const OUT_OF_STACK = 'TLC ran out of stack, probably in an infinite recursion.';
 const JAR = fileURLToPath(new URL('bridge/bridge.jar', import.meta.url));
 const KEPT_CHARACTERS = 1000;
 /** On Linux, Java takes the encoding of paths from the locale alone. In the locale C it cannot open `Spécs`. */

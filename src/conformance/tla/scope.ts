@@ -47,7 +47,7 @@ export function resultOfSuccess(
 function whyNothingWasJudged(scope: Scope, model: Model, distinct: number): string | undefined {
   const { init = 'Init', step = 'Next', checked, hasPostcondition, sources } = model;
   if (!scope.hasBehaviours) {
-    return 'The configuration names no behaviour, so nothing was checked. Give it SPECIFICATION, or INIT and NEXT.';
+    return 'The configuration names no behaviour, so nothing was checked. Add SPECIFICATION, or INIT and NEXT, to the configuration.';
   }
   if (scope.firstStates === 0) return `${init} allows no state, so nothing was checked.`;
   if (distinct === 0) return `${constraintsOf(model)} cut off every initial state, so no step was checked.`;

@@ -22,8 +22,9 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'multi-ignores-map-version',
-    summary: 'a group executes the command of a client whose map is old, although another group has taken the range',
-    origin: 'consensus guide, MultiRaft: a client with an old map is sent on',
+    summary:
+      'a group executes a command for a range that has moved to another group, when a client uses an outdated range map',
+    origin: 'consensus guide, MultiRaft: a client with an outdated map is redirected',
     patch: `
 --- src/consensus/multiraft/group-machine.ts
 @@ machineOf
@@ -41,7 +42,7 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'multi-takes-earlier-release',
-    summary: 'a group takes the state that the former group released in an earlier move of the same range',
+    summary: 'a group that takes over a range installs outdated data, left from an earlier move of that range',
     origin: 'consensus guide, MultiRaft: moves of a range',
     patch: `
 --- src/consensus/multiraft/multiraft.ts
@@ -58,7 +59,7 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'multi-takes-twice',
-    summary: 'a group that gets the command to take a range again replaces what clients have written since',
+    summary: 'a repeated command to take over a range overwrites what clients wrote after the first command',
     origin: 'consensus guide, MultiRaft: moves of a range',
     patch: `
 --- src/consensus/multiraft/group-machine.ts
@@ -77,7 +78,7 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'multi-ignores-moved-sessions',
-    summary: 'a group does not look at the sessions that came with a range, and executes a retry again',
+    summary: 'a group ignores the client sessions that came with a range, so it executes a retried command twice',
     origin: 'consensus guide, MultiRaft; Raft thesis §6.3',
     patch: `
 --- src/consensus/multiraft/group-machine.ts
@@ -109,7 +110,7 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'multi-finishes-before-taken',
-    summary: 'the map sends clients to the new group before it has taken the range',
+    summary: 'the range map sends clients to the new group before that group has taken over the range',
     origin: 'consensus guide, MultiRaft: moves of a range',
     patch: `
 --- src/consensus/multiraft/multiraft.ts

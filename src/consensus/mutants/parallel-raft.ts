@@ -8,7 +8,7 @@ const LOSSES = 'packet:kind=loss,partition';
 export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'parallel-no-merge',
-    summary: 'a new leader fills the holes of its own log with no-ops, whatever entries its voters have',
+    summary: 'a new leader fills the holes of its own log with no-ops, even where its voters have entries',
     origin: 'Raft with out-of-order acknowledgements and nothing else: the problem that the merge stage solves (§4.3)',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
@@ -23,8 +23,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'parallel-ghost-entries',
-    summary:
-      'a follower that adopts a merged log keeps its own entries where the leader has others, so entries come back that were never committed',
+    summary: 'a follower that adopts a merged log keeps its own conflicting entries, so uncommitted entries reappear',
     origin: 'what ParallelRaft as published may do: Gu et al., "Raft with Out-of-Order Executions" (2021)',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
@@ -71,7 +70,8 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'parallel-window-ignored',
-    summary: 'an entry overtakes entries before its look-behind window, with which it was never compared',
+    summary:
+      'an entry is executed ahead of entries outside its look-behind window, which were never checked for conflicts with it',
     origin: 'Cao et al., "PolarFS" (VLDB 2018), §4.2: the window limits the size of holes',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
@@ -93,7 +93,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'parallel-conflict-ignored',
-    summary: 'an entry overtakes entries that use the same keys',
+    summary: 'an entry is executed ahead of earlier entries that use the same keys',
     origin: 'Cao et al., "PolarFS" (VLDB 2018), §4.2: entries in conflict are executed in the order of the log',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
@@ -108,7 +108,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'parallel-dropped-conflicts-forgotten',
-    summary: 'a leader does not compare new entries with those that it has dropped after a snapshot',
+    summary: 'a leader does not check new entries for conflicts with entries that it has compacted',
     origin: 'an early version of this implementation, in which two accounts of one ledger got wrong balances',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts

@@ -63,7 +63,8 @@ export class WrittenSteps {
         file.etcd || (OF_ETCD.test(text) && !OF_ACTION.test(text)) ? this.stepsOfEtcd(node, file, text) : stepsOf(text);
     } catch (error) {
       const shown = text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
-      steps = [{ name: UNREADABLE, problem: `its line ${file.lines} is not a step (${messageOf(error)}): ${shown}` }];
+      // This text and the error in it are part of a trace event: rewording them changes the hashes of stored runs.
+      steps = [{ name: UNREADABLE, problem: `its line ${file.lines} is no step (${messageOf(error)}): ${shown}` }];
     }
     for (const step of steps) this.held.push([node, timeUs, step]);
     if (this.untold.size === 0 || ![...this.files.values()].some(({ etcd }) => etcd)) this.flush();
@@ -114,7 +115,7 @@ function stepsOf(text: string): Step[] {
   const json: Step = Object(JSON.parse(text));
   if (json.kind === 'header') {
     if (json.recorded === undefined) return [];
-    throw new Error("in a run, `recorded` belongs in the adapter's `specification`");
+    throw new Error("in a run, `recorded` belongs into the adapter's `specification`");
   }
   if (typeof json.action === 'string') return [{ name: json.action, ...(parseExactly(text) as Step) }];
   if (typeof json.name !== 'string') throw new Error('it needs a "name"');

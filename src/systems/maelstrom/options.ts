@@ -12,8 +12,10 @@ export const optionsSchema = z.object({
     .int()
     .min(0)
     .optional()
-    .describe('number of traitors that the nodes tolerate; hunts in the simulator then include them'),
-  status: flag(false).describe('nodes answer the message `status`; otherwise their traffic shows who leads'),
+    .describe('number of traitors that the nodes tolerate; above 0, hunts in the simulator include traitors'),
+  status: flag(false).describe(
+    'nodes answer the message `status`; otherwise Assay infers the leader from their traffic',
+  ),
   firstNode: wholeNumber(0, { min: 0, max: 1 }).describe('0: nodes are n0, n1, …; 1: they are n1, n2, …'),
   latency: durationMs(0).describe('mean delay of messages between nodes, and to and from services'),
   latencyDist: z

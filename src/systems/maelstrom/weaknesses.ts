@@ -35,7 +35,10 @@ function each(kinds: readonly FaultKind[], weakness: Weakness): Partial<Record<F
 export function weaknessesOf({ durable, availability }: Options): Partial<Record<FaultKind, Weakness>> {
   return {
     'clock-jump': WAITS,
-    'clock-rate': { treatment: 'safety-only', reason: 'clocks ran at other rates, which Maelstrom never lets them do' },
+    'clock-rate': {
+      treatment: 'safety-only',
+      reason: 'clocks ran too fast or too slow, which never happens in Maelstrom',
+    },
     ...(availability && each([...OF_STORAGE, 'pause', 'late-requests'], ANSWERS_NOBODY)),
     ...(!durable && { ...each(OF_STORAGE, FORGETS), ...each(kindsWith('kills'), LOSES_STATE) }),
   };

@@ -23,7 +23,9 @@ export function ofWrittenSteps(checker: Checker, title: string): Checker {
       const judged = (line: string) => ({ ...result.facts, [JUDGED_BY]: line });
       if (problem !== undefined && result.verdict !== 'invalid') {
         const summary = `The check ends where ${problem}`;
-        const facts = judged(`Only the steps before a line that cannot be read were checked against ${title}.`);
+        const facts = judged(
+          `A line of the trace cannot be read. Only the steps before that line were checked against ${title}.`,
+        );
         return { checker: result.checker, verdict: 'unknown', summary, anomalies: [], facts };
       }
       if (isEmpty) {

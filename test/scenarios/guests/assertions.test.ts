@@ -65,7 +65,7 @@ describe("a guest's own assertions", () => {
     );
     expect(failures).toEqual([failure('no entry is lost')]);
     expect(check?.summary).toContain(
-      'Not counted as violations, because they report an injected disk error: "reset of the store".',
+      'These assertions only reported an injected disk error, so they are not counted as violations: "reset of the store".',
     );
     expect(record.assertions).toMatchObject([{ wasFalse: 1 }, { wasFalse: 0, wasExcused: 1 }]);
   });

@@ -109,7 +109,7 @@ describe('the steps that a guest writes to its file', () => {
   });
 
   it.each([
-    ['{"name":', 'its line 1 is not a step'],
+    ['{"name":', 'its line 1 is no step'],
     ['{"term":1}', 'it needs a "name"'],
     ['{"name":"Send","to":2,"message":{}}', 'it needs a node\'s id in "to"'],
   ])('are not judged after the line %s', async (line, problem) => {

@@ -242,7 +242,7 @@ describe('a traitor', () => {
     };
     expect(after(2, 'n1')).toMatchObject({
       verdict: 'valid',
-      summary: expect.stringContaining('a traitor broke them'),
+      summary: expect.stringContaining('failed on a traitor, so they are not counted'),
     });
     expect([after(0, 'n1')?.verdict, after(2, 'n2')?.verdict]).toEqual(['invalid', 'invalid']);
   });

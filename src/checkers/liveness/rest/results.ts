@@ -125,7 +125,7 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
     return violated(problem.rule, problem.said, story, ` ${TRIES} attempts failed.`);
   }
   if (problem) {
-    const summary = `Without load, ${problem.said}. It is not known whether that would happen again: there was no further attempt.`;
+    const summary = `Without load, ${problem.said}. Assay made no further attempt, so it is not known whether that would happen again.`;
     return { ...base, verdict: 'valid', caveat: 'warning', summary };
   }
   const warnings = [
@@ -156,6 +156,6 @@ function restNotJudged(reason: string, tookUs: Micros): CheckResult {
  */
 function anomalyOf(kind: string, title: string, story: readonly string[], { startUs, end }: LastPhase): Anomaly {
   const waited = { fromUs: startUs, toUs: end?.timeUs ?? startUs };
-  const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. liveness.ndjson has what followed.`;
+  const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. The later events are in liveness.ndjson.`;
   return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs, waited };
 }

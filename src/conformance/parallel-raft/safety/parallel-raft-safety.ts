@@ -243,7 +243,7 @@ class ParallelRaftSafety implements Checker {
       doubts: [
         events === 0 && 'The trace is empty, so no property was checked.',
         doubtMissingStarts(silent, consumed),
-        executions === 0 && `In the trace (${consumed}), no node executed an entry.`,
+        executions === 0 && `The trace has ${consumed}, but no node executed an entry.`,
       ],
       ifValid: `ParallelRaft's safety properties hold over ${consumed}; ${overtaking === 0 ? 'no execution' : count(overtaking, 'execution')} overtook an earlier entry.`,
     });

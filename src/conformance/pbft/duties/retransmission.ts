@@ -23,13 +23,13 @@ const SEND_AGAIN = rule(
 const RESEND = rule(
   'Resend',
   'thesis §4.5',
-  'A replica sends again what another replica still lacks in its next STATUS.',
+  'A replica resends a message if two STATUS messages in a row show that another replica lacks it.',
 );
 const STATUS = rule('Status', 'thesis §4.5', 'A STATUS describes the current state of its sender.');
 const FETCH_BATCH = rule(
   'FetchBatch',
   '§4.4',
-  'A replica asks the others for a batch that a new view proposes and that it lacks.',
+  'If a new view proposes a batch that a replica lacks, the replica asks the others for that batch.',
 );
 
 /** A replica that lacks a batch must ask for it within this many STATUS messages to each other replica. */

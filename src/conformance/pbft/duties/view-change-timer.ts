@@ -10,7 +10,7 @@ const NO_EARLY_VIEW_CHANGE: Rule = {
   name: 'NoEarlyViewChange',
   section: '§4.4, §4.5.2',
   statement:
-    'A replica leaves a view by itself only when it has waited a whole timeout: for a request, or for the NEW-VIEW after a quorum has left the earlier views.',
+    'A replica leaves a view by itself only after waiting a whole timeout for a request or a NEW-VIEW. The wait for a NEW-VIEW starts once a quorum has left the earlier views.',
 };
 const REQUEST_TIMER: Rule = {
   name: 'RequestTimer',

@@ -28,7 +28,7 @@ export const CLASSES = {
   carriedConflict: outcome(
     'view begins with another digest than accepted',
     '§4.4',
-    'A new view begins with another digest, or the null request, where a replica had accepted a digest.',
+    'A new view replaces a digest that a replica had accepted with a different digest or the null request.',
   ),
   equivocationSeen: guard(
     'two proposals for one sequence number',
@@ -43,12 +43,12 @@ export const CLASSES = {
   otherVote: guard(
     'vote for another digest',
     '§4.2',
-    "A replica receives a traitor's PREPARE or COMMIT for another digest than it accepted in that view.",
+    "A replica receives a traitor's PREPARE or COMMIT whose digest differs from the digest that the replica accepted in that view.",
   ),
   otherCheckpoint: guard(
     'checkpoint of another state',
     '§4.3',
-    "A replica receives a traitor's CHECKPOINT with another digest than its own.",
+    "A replica receives a traitor's CHECKPOINT whose digest differs from the replica's own.",
   ),
   backupBeganView: guard(
     'NEW-VIEW of a backup',
@@ -58,7 +58,7 @@ export const CLASSES = {
   newViewInvalid: guard(
     'invalid NEW-VIEW',
     '§4.4',
-    'A replica receives a NEW-VIEW for a view that it could enter, but its VIEW-CHANGEs do not justify it.',
+    'A replica receives a NEW-VIEW for a view that it could enter, but the VIEW-CHANGEs in the message do not justify that NEW-VIEW.',
   ),
   batchMissing: outcome(
     'new view proposes an unknown batch',
@@ -69,7 +69,7 @@ export const CLASSES = {
   decisionLearnt: outcome(
     'decision accepted from others',
     'Berger et al. 2021',
-    'A replica that does not take part in the view of the others executes what f+1 of them have executed.',
+    'A replica outside the current view executes a batch because f+1 other replicas have executed it.',
   ),
   nullAccepted: outcome(
     'null request in a gap',
@@ -91,7 +91,7 @@ export const CLASSES = {
   enteredUnasked: outcome(
     'view entered without a view change',
     '§4.4',
-    'A replica that did not start a view change enters a later view with its NEW-VIEW.',
+    'A replica that did not start a view change receives a NEW-VIEW and enters that later view.',
   ),
   carried: outcome(
     'prepared batch carried into a view',
@@ -107,7 +107,7 @@ export const CLASSES = {
   stateInstalled: outcome(
     'state installed',
     '§4.3',
-    'A replica that has fallen behind installs the state of a stable checkpoint from another one.',
+    'A replica that has fallen behind installs the state of a stable checkpoint from another replica.',
     { rarity: 'uncommon', by: 'kill' },
   ),
   behind: outcome(
@@ -123,7 +123,7 @@ export const CLASSES = {
   voteSentAgain: outcome(
     'vote sent again',
     'thesis §4.5',
-    'A replica sends a vote again, because another one may lack it.',
+    'A replica sends a vote again, because another replica may lack it.',
   ),
   restartPrepared: outcome(
     'restart with prepared batches',

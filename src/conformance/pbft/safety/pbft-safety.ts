@@ -164,7 +164,8 @@ class PbftSafety implements Checker {
       doubts: [
         this.events === 0 && 'The trace is empty, so no rule was checked.',
         doubtMissingStarts(silent, consumed),
-        this.executed === 0 && `No honest replica executed a request (${consumed}), so few rules were checked.`,
+        this.executed === 0 &&
+          `No honest replica executed a request, so few rules were checked. The trace has ${count(this.events, 'event')}.`,
       ],
       ifValid: `All rules hold over ${consumed}.`,
       remark: beyond

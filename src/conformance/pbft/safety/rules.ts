@@ -59,7 +59,7 @@ const DUTIES = {
   },
   InstallStable: {
     section: '§4.3, thesis §4.6',
-    statement: 'A replica installs, and a view begins with, only a checkpoint that a quorum has taken.',
+    statement: 'A quorum must have taken a checkpoint before a replica installs it or a view begins with it.',
   },
 } as const;
 

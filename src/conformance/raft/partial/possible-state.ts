@@ -76,16 +76,18 @@ function joined(left: PossibleState, right: PossibleState): PossibleState {
   };
 }
 
-/** Describes a state: "follower in term 3, vote for n1, log to index 7, commit index 5". */
+/** Describes what is known of a state: "follower in term 3, vote for n1, log to index 7, commit index 5". */
 function describe({ roles, term, vote, log, commit, applied }: PossibleState): string {
-  const known = [
-    `${roles.length < ROLES.length ? roles.join(' or ') : 'of unknown role'} in term ${inWords(term)}`,
-    vote === undefined ? 'vote unknown' : vote === null ? 'no vote' : `vote for ${vote}`,
-    `log to index ${inWords(log.lastIndex)}`,
-    `commit index ${inWords(commit)}`,
-  ];
-  if (applied.from > 0) known.push(`applied ${inWords(applied)}`);
-  return known.join(', ');
+  const ifKnown = (name: string, range: Range) => !contains(range, ANY) && `${name} ${inWords(range)}`;
+  const standing = [roles.length < ROLES.length && roles.join(' or '), ifKnown('in term', term)].filter(Boolean);
+  const details = [
+    vote !== undefined && (vote === null ? 'no vote' : `vote for ${vote}`),
+    ifKnown('log to index', log.lastIndex),
+    ifKnown('commit index', commit),
+    applied.from > 0 && `applied ${inWords(applied)}`,
+  ].filter(Boolean);
+  if (standing.length > 0) return [standing.join(' '), ...details].join(', ');
+  return details.length > 0 ? `in a state with ${details.join(', ')}` : 'in a state that the trace does not show';
 }
 
 /** The states of a node before a step: "it was …", "it was in one of 2 states: …; or …". */

@@ -26,7 +26,7 @@ const OF_VOTES = {
   voteGrantedShorter: outcome(
     'vote granted to a shorter log',
     '§5.4.1',
-    "The candidate's log is shorter, but its last term is later. Terms decide before lengths.",
+    "The candidate's log is shorter, but its last term is later. The last term takes priority over the length.",
   ),
   voteLowerTerm: outcome(
     'vote refused (lower term)',
@@ -46,7 +46,7 @@ const OF_VOTES = {
   voteLongerOlderLog: outcome(
     'vote refused (longer, older log)',
     '§5.4.1',
-    "The candidate's log is longer, but its last term is earlier. Terms decide before lengths.",
+    "The candidate's log is longer, but its last term is earlier. The last term takes priority over the length.",
   ),
   voteShorterLog: outcome(
     'vote refused (shorter log)',
@@ -114,13 +114,17 @@ const OF_ENTRIES = {
   overlapped: outcome(
     'entries partly known',
     '§5.3',
-    'A follower already has the first entries, and appends the rest.',
+    'A follower already has the first entries of a message, and appends the rest.',
   ),
-  repeated: outcome('entries all known', '§5.3', 'A follower already has all entries, and its log ends with them.'),
+  repeated: outcome(
+    'entries all known',
+    '§5.3',
+    'A follower already has all entries of a message, and its log ends with them.',
+  ),
   outrun: outcome(
     'entries old',
     '§5.3',
-    'A follower already has all entries and later ones, which it must keep. The message was delayed or duplicated.',
+    'A follower already has all entries of a message, and must keep the entries that follow them. The message was delayed or duplicated.',
   ),
   truncated: outcome(
     'conflicting suffix dropped',
@@ -134,16 +138,16 @@ const OF_ENTRIES = {
     'A follower drops more entries than it appends. It must not keep any of the old ones.',
     { rarity: 'rare', by: 'pause:target=leader' },
   ),
-  heartbeat: outcome('heartbeat', '§5.2', "A message without entries ends where a follower's log ends."),
+  heartbeat: outcome('heartbeat', '§5.2', "A follower's log ends exactly at the prevLogIndex of a heartbeat."),
   heartbeatBefore: outcome(
     'heartbeat with entries behind it',
     '§5.3',
-    "A follower's log continues past the point that a message without entries compares. The rest may differ from the leader's.",
+    "A follower's log continues past the prevLogIndex of a heartbeat. The later entries may differ from the leader's.",
   ),
   behindSnapshot: outcome(
     "entries from within the follower's snapshot",
     '§7',
-    'The entries begin before the end of the snapshot that the follower has.',
+    'A follower receives entries that begin at an index that its snapshot already covers.',
   ),
   rejectedLowerTerm: outcome(
     'entries rejected (lower term)',
@@ -210,12 +214,12 @@ const OF_STORAGE = {
   snapshotKeepsSuffix: outcome(
     'snapshot installed, suffix retained',
     '§7, Figure 13',
-    "The log has the snapshot's last entry, and keeps the entries after it.",
+    'A server installs a snapshot whose last entry is in its log, and keeps the later entries.',
   ),
   snapshotDropsLog: outcome(
     'snapshot installed, log dropped',
     '§7, Figure 13',
-    'The log has no entry that continues the snapshot.',
+    'A server installs a snapshot and keeps no entries, because none in its log continues the snapshot.',
     { rarity: 'rare', by: 'kill' },
   ),
   snapshotOld: outcome(
@@ -223,11 +227,15 @@ const OF_STORAGE = {
     '§7',
     'The server has already committed everything that the snapshot covers.',
   ),
-  snapshotPiece: outcome('snapshot in pieces', 'Figure 13', 'A piece arrives that is not the last.'),
+  snapshotPiece: outcome(
+    'snapshot in pieces',
+    'Figure 13',
+    'A server receives a snapshot chunk other than the last one.',
+  ),
   snapshotPieceUnfit: outcome(
     'piece of a snapshot unfit',
     'Figure 13',
-    'A piece arrives for the second time, or before the piece that precedes it.',
+    'A snapshot chunk arrives twice or out of order.',
   ),
   snapshotRejected: outcome(
     'snapshot rejected (lower term)',
@@ -243,7 +251,7 @@ const OF_STORAGE = {
   restartForgets: outcome(
     'restart without an unsynced term or vote',
     'Figure 2',
-    'A restarted server has lost its latest term or vote. It must not have sent it to any server.',
+    'A restarted server has lost its latest term or vote. It must not have sent that term or vote to any server.',
   ),
   restartVoted: outcome(
     'restart after voting in the same term',

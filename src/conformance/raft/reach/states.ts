@@ -31,7 +31,7 @@ export const STATES = {
   staleCandidate: state(
     'candidate lacks a committed entry',
     '§5.4.1',
-    'A server whose log lacks an entry that was committed in an earlier term campaigns. It must not win.',
+    'A server campaigns although its log lacks an entry that was committed in an earlier term. It must not win.',
   ),
   askedInLedTerm: state(
     'vote requested from a follower',
@@ -59,12 +59,12 @@ export const STATES = {
   commitBeyondVerified: state(
     'commit index beyond the compared entry',
     'Figure 2',
-    "The leader's commit index is beyond the last entry that its message compares, and the follower has entries there.",
+    "The leader's commit index is beyond the last index that its AppendEntries verifies, and the follower has unverified entries after that index.",
   ),
   leaderUnsynced: state(
     "leader's own disk syncs last",
     'Figure 2',
-    'Followers have acknowledged an entry that the leader has not synced. Its own copy is needed for a majority, and must not count yet.',
+    "Followers have acknowledged an entry that the leader has not synced. The leader's copy would complete a majority, but must not count yet.",
   ),
   followerBehindSnapshot: state(
     "follower behind the leader's snapshot",
@@ -75,6 +75,6 @@ export const STATES = {
   compactedVoter: state(
     'vote requested from a server whose log is all snapshot',
     '§5.4.1, §7',
-    "A server whose log has no entry after its snapshot is asked for a vote. It must compare the snapshot's last entry.",
+    "A server whose log has no entry after its snapshot is asked for a vote. It must compare the candidate's log with the snapshot's last entry.",
   ),
 } as const satisfies Record<string, State>;

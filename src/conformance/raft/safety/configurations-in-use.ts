@@ -54,7 +54,7 @@ export class ConfigurationsInUse {
         [
           `From ${showTime(use.sinceUs)} on, ${id} used the configuration with ${use.voters.describe()}.`,
           `${showTime(timeUs)}: it handled a message. Its log ended at index ${last.index}, and the latest configuration up to there had ${voters.describe()}.`,
-          'A node uses that configuration at once, committed or not, and also if it is from a snapshot (thesis §4.1).',
+          'A node must use its latest configuration immediately, even one that is uncommitted or comes from a snapshot (thesis §4.1).',
         ],
         timeUs,
       );

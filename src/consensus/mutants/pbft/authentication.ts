@@ -124,7 +124,8 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vote-sequence-not-signed',
-    summary: 'signatures do not cover the sequence number of a vote: it can be passed off as one for any other',
+    summary:
+      'signatures do not cover the sequence number of a vote, so the vote can be reused for any other sequence number',
     origin: 'planted: PBFT §4.2 signs every field',
     patch: `
 --- src/consensus/pbft/authentication.ts

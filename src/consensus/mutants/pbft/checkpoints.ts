@@ -4,7 +4,7 @@ import { BRIEF, HASTY, SHORT } from './triggers.js';
 export const CHECKPOINTS: readonly PatchedMutant[] = [
   {
     name: 'pbft-ckpt-unstable-not-retransmitted',
-    summary: 'a CHECKPOINT is sent again only once it is stable: if too many are lost, the log fills up forever',
+    summary: 'replicas resend only stable CHECKPOINTs, so the log stays full forever if too many CHECKPOINTs are lost',
     origin: "Castro's thesis, on the retransmission of messages",
     patch: `
 --- src/consensus/pbft/retransmission.ts

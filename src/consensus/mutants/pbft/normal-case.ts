@@ -237,7 +237,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   {
     name: 'pbft-readonly-starves-ordered-ops',
     summary:
-      'a replica that waits alone for a later view never learns what the others executed: if a traitor also lies to a client, the client never gets equal replies from a quorum',
+      'a replica that starts a view change alone never learns what the others execute, so one lying traitor can deny a client its quorum of matching replies',
     origin:
       "Berger et al. SRDS'21, arXiv 2107.11144 abstract (20-year-old liveness flaw in PBFT's read-only optimization)",
     patch: `

@@ -96,7 +96,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-keeps-voting-in-old-view',
-    summary: 'a replica keeps voting in a view after its VIEW-CHANGE has left it',
+    summary: 'a replica keeps voting in the old view after it has sent a VIEW-CHANGE',
     origin: 'sawtooth-pbft commit 5af51a2; neo PR #320 discussion (vote after change view / change view after commit)',
     patch: `
 --- src/consensus/pbft/pbft.ts
@@ -130,7 +130,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   {
     name: 'pbft-vc-quorum-counted-on-wrong-set',
     summary:
-      'a new primary counts only the VIEW-CHANGEs with the latest checkpoint when it looks for a quorum that agrees on a sequence number',
+      'a new primary ignores VIEW-CHANGEs with older checkpoints when it counts the quorum for a sequence number',
     origin: 'hyperledger-archives/fabric PR #1111',
     patch: `
 --- src/consensus/pbft/certificates.ts
@@ -224,7 +224,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-missing-request-body',
-    summary: 'a replica never asks for a batch that it lacks and a new view proposes',
+    summary: 'when a new view proposes a batch that a replica lacks, the replica never asks for that batch',
     origin: "hyperledger-archives/fabric issue #1984 (''indicates a serious bug'')",
     patch: `
 --- src/consensus/pbft/retransmission.ts
@@ -365,7 +365,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-newview-of-other-views',
-    summary: 'a NEW-VIEW may contain VIEW-CHANGEs for other views, which lack what has prepared since',
+    summary: 'a NEW-VIEW may contain VIEW-CHANGEs for other views, so batches that prepared later can be lost',
     origin: 'Castro and Liskov §4.4: the VIEW-CHANGEs must be valid for the new view',
     patch: `
 --- src/consensus/pbft/certificates.ts
@@ -385,8 +385,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-timer-ignores-later-views',
-    summary:
-      'replicas that are already at a later view do not count for the quorum that starts the timer of a view change',
+    summary: 'the view-change timer may never start, because replicas in later views do not count toward its quorum',
     origin: 'Castro and Liskov §4.5.2, read literally, on a network that loses messages',
     patch: `
 --- src/consensus/pbft/view-change.ts
@@ -423,8 +422,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-timer-not-restarted',
-    summary:
-      'the timer keeps running for the next request when the first has been executed, so a busy primary is replaced',
+    summary: 'a backup does not restart its timer after it executes a request, so a busy primary is replaced',
     origin: 'Castro and Liskov §4.4',
     patch: `
 --- src/consensus/pbft/view-change.ts

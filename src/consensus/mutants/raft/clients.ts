@@ -4,7 +4,8 @@ import { BRIEF, FAST, SLOW_LINKS } from './triggers.js';
 export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'client-ack-by-index-only',
-    summary: 'a client gets its answer when its index commits, even if another entry is there',
+    summary:
+      "a node answers a client once the command's log index commits, even if a different entry was committed at that index",
     origin: 'willemt/raft PR #130; openraft change-log 43dd8b6f',
     patch: `
 --- src/consensus/raft/clients.ts
@@ -142,7 +143,8 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'session-expired-retry-executed',
-    summary: 'a command of a session that was dropped from the full table counts as new: its retry is executed again',
+    summary:
+      'after a session is evicted from the full session table, a retried command of that session is executed twice',
     origin: 'Raft thesis §6.3',
     patch: `
 --- src/consensus/kv/sessions.ts
@@ -197,7 +199,9 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: SLOW_LINKS,
       workload: 'register:values=boundary',
       noticedBy: 'history',
-      steps: { blind: "all nodes store the same, so their states agree; only the clients' history shows it" },
+      steps: {
+        blind: "all nodes make the same mistake, so their states agree; only the clients' history shows the bug",
+      },
     },
   },
 ];

@@ -90,7 +90,7 @@ export const COMMIT: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'commit-without-voters-replication',
-    summary: 'the only voter commits alone, even the entry that adds a second one',
+    summary: 'a sole voter commits the entry that adds a second voter without waiting for that voter',
     origin: 'openraft change-log beb0302b; databendlabs/openraft PR #364',
     patch: `
 --- src/consensus/raft/commitment.ts

@@ -18,7 +18,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'elect-quorum-from-peers-half',
-    summary: 'a candidate wins with its own vote and those of half of its peers, rounded down: two of four',
+    summary: 'the election quorum is rounded down, so a candidate wins with two votes out of four',
     origin: 'analog: hashicorp/raft commit 163a55f',
     patch: `
 --- src/consensus/raft/election.ts
@@ -111,7 +111,8 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'elect-log-check-vector-order',
-    summary: 'a candidate needs both a later last term and a longer log: perhaps no node can be elected',
+    summary:
+      'a candidate needs both a later last term and a longer log than the voter, so the cluster may never elect a leader',
     origin: 'hashicorp/raft commit 441bd09; openraft change-log a48a3282',
     patch: `
 --- src/consensus/raft/election.ts
@@ -126,7 +127,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'elect-duplicate-vote-response',
-    summary: 'granted responses are counted, not distinct voters',
+    summary: 'a candidate counts responses instead of distinct voters, so a duplicated vote counts twice',
     origin: 'xnnyygn/xraft issue #27; ktoso/akka-raft issue #45',
     patch: `
 --- src/consensus/raft/election.ts
@@ -215,7 +216,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'elect-prevote-lower-term-ignored',
     summary:
-      'a node drops requests for pre-votes in terms that are not above its own: their sender never learns the term',
+      'a node does not answer pre-vote requests for its own or an earlier term, so the sender never learns the current term',
     origin: 'etcd-io/etcd issues #8243, #8501; canonical/raft issue #279',
     patch: `
 --- src/consensus/raft/election.ts
@@ -234,7 +235,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'elect-no-prevote-partial-partition',
     summary:
-      'no pre-votes, and voters do not ignore candidates while they hear a leader: a node cut off from only the leader deposes it again and again',
+      'pre-vote and leader stickiness are missing, so a node that is cut off from only the leader deposes that leader again and again',
     origin: 'Raft thesis §9.6; Cloudflare incident of 2020-11-02; openmessaging/dledger PR #25',
     patch: `
 --- src/consensus/raft/election.ts
@@ -357,7 +358,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'elect-check-quorum-any-follower',
     summary:
-      'a leader stays as long as one follower answers: the followers that still hear the leader then keep a majority from electing a new one',
+      'a leader without a majority does not step down while one follower answers, so its remaining followers block a new election',
     origin: 'Raft thesis §6.2; decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission',
     patch: `
 --- src/consensus/raft/replication.ts
@@ -373,12 +374,13 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
       options: FAST,
       load: { timeLimitMs: 20_000, rate: 20, operationTimeoutMs: 1000 },
       noticedBy: 'steady-service',
-      steps: { blind: 'the specification lets a leader stay for any time' },
+      steps: { blind: 'the specification sets no deadline for a leader to step down' },
     },
   },
   {
     name: 'elect-timer-not-reset-on-vote',
-    summary: 'a vote does not restart the election timer, so the voter soon campaigns against its own candidate',
+    summary:
+      'a vote does not restart the election timer, so the voter soon campaigns against the candidate that it voted for',
     origin: 'hashicorp/raft commit 30f065a; Raft Figure 2',
     patch: `
 --- src/consensus/raft/election.ts

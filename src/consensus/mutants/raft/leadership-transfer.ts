@@ -93,7 +93,7 @@ export const LEADERSHIP_TRANSFER: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'transfer-keeps-lease',
     summary:
-      'a leader serves reads by its lease after it told another node to campaign, whose election needs no lease to end',
+      'a leader keeps serving lease reads after it starts a leadership transfer, although the target can be elected before the lease ends',
     origin: 'tikv/tikv issue #1593; tikv/raft-rs issue #234',
     patch: `
 --- src/consensus/raft/reads.ts

@@ -66,7 +66,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-learner-decides',
-    summary: 'votes and copies of a learner count for a majority of the voters',
+    summary: "a learner's votes and acknowledgements count toward a majority",
     origin: 'Raft thesis §4.2.1',
     patch: `
 --- src/consensus/raft/configuration.ts
@@ -381,7 +381,8 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-progress-survives-removal',
-    summary: 'a leader remembers what a removed node had: when the node returns with an empty disk, it gets no entries',
+    summary:
+      'a leader keeps the replication progress of a removed node, so the node gets no entries when it returns with an empty disk',
     origin: 'Raft thesis §4.2.1',
     patch: `
 --- src/consensus/raft/membership.ts
@@ -421,7 +422,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-learner-never-caught-up',
-    summary: 'a learner must have more entries than the leader before it gets its vote, so it never gets it',
+    summary: 'a learner must have more entries than the leader to become a voter, so it is never promoted',
     origin: 'Raft thesis §4.2.1',
     patch: `
 --- src/consensus/raft/membership-requests.ts
@@ -434,7 +435,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'membership:change=remove,duration=300ms,interval=300ms,rounds=1',
       load: { ...BRIEF.load, timeLimitMs: 1000, rate: 20 },
       noticedBy: 'membership',
-      steps: { blind: 'the specification lets a learner stay one for any time' },
+      steps: { blind: 'the specification sets no deadline for promoting a learner' },
     },
   },
   {

@@ -4,7 +4,7 @@ export const MIXED_VERSIONS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'upgrade-rejection-counted',
     summary:
-      'a leader mistakes rejections without a hint for acknowledgements; only nodes of the first message version send those, so writes are lost only in a cluster of mixed versions',
+      'a leader mistakes rejections in the old message format for acknowledgements, so a cluster of mixed versions loses writes',
     origin: 'analog: redpanda-data/redpanda issue #5506',
     patch: `
 --- src/consensus/raft/replication.ts

@@ -57,7 +57,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'read-index-old-heartbeat-acks',
-    summary: 'answers to messages that the leader sent before the read arrived confirm the read',
+    summary: 'a leader confirms a read with answers to messages that it sent before the read arrived',
     origin: 'etcd-io/etcd issue #20418; etcd-io/raft PR #397',
     patch: `
 --- src/consensus/raft/reads.ts
@@ -82,7 +82,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'read-index-former-round-echoed',
     summary:
-      'a node that rejects a message of an earlier term answers with the round number of that message: a restarted leader, which counts rounds from 1 again, may take this for an answer to its latest message',
+      'a rejection echoes the heartbeat number of an earlier term, so a restarted leader can mistake it for an answer to its latest heartbeat',
     origin: 'this core, found by reading it',
     patch: `
 --- src/consensus/raft/follower.ts
@@ -102,7 +102,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'lease-no-drift-bound',
-    summary: 'a lease lasts longer than the voters wait',
+    summary: "a leader's lease lasts longer than the voters wait before they elect a new leader",
     origin: 'Raft thesis §6.4.1; tikv/tikv issue #964',
     patch: `
 --- src/consensus/raft/reads.ts
@@ -218,7 +218,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
       options: { reads: 'lease', preVote: false },
       noticedBy: 'trace',
       notYet:
-        'needs a voter that a rejection moves to a later term, and that is asked for its vote there within one election timeout, while its former leader is cut off; test/unit/consensus/raft/reads.test.ts constructs it',
+        'needs a rare order of events: a leader is cut off, a rejection moves a voter to a later term, and a candidate asks for its vote within one election timeout; test/unit/consensus/raft/reads.test.ts constructs it',
       steps: { blind: 'steps have no durations, so they do not show that the voter had just heard from its leader' },
     },
   },

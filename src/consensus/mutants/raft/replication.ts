@@ -310,7 +310,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'transport-broadcast-aborts-on-error',
-    summary: 'a leader sends nothing to the peers after one that it cannot reach',
+    summary: 'when a leader cannot reach one peer, it skips the remaining peers in its list',
     origin: 'RedisLabs/raft commit 02fda63',
     patch: `
 --- src/consensus/raft/replication.ts

@@ -4,7 +4,7 @@ import { BRIEF, CRASHES_IN_SNAPSHOTS, FAST, LATE_SNAPSHOTS, RESTARTS, SLOW_LINKS
 export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'snap-install-older-rolls-back',
-    summary: 'a node installs a snapshot that is older than its state, which goes back',
+    summary: 'a node installs a snapshot that is older than its state, and so rolls its state back',
     origin: 'databendlabs/openraft PR #560; etcd-io/etcd PR #1763',
     patch: `
 --- src/consensus/raft/compaction.ts
@@ -228,7 +228,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'snap-compacts-during-transfer',
     summary:
-      'a leader drops the entries that follow a snapshot while it sends it: a learner needs one snapshot after another, and is never promoted',
+      'a leader keeps compacting its log during a snapshot transfer, so a learner needs one snapshot after another and is never promoted',
     origin: "Assay's own reference Raft",
     patch: `
 --- src/consensus/raft/compaction.ts

@@ -106,6 +106,6 @@ export function parseMapping(text: string, file: string): Mapping {
   throw new AssayError(
     'bad-file',
     `the mapping ${file} has the unknown field ${path === '' ? '' : `${path}.`}${issue.keys[0]}`,
-    `Raft's name comes first, then the node's. ${path || 'A mapping'} may have: ${known}.`,
+    `In a mapping, each key is a name from Raft, and its value is the name that your node uses. ${path || 'A mapping'} may have: ${known}.`,
   );
 }

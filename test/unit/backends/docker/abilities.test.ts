@@ -78,7 +78,7 @@ describe('the faults that Docker can inject', () => {
   it('do not include upgrades of etcd in a run that also removes members', () => {
     expect(abilitiesFor(etcd, ['upgrade', 'kill']).upgrade).toEqual({ able: true });
     expect(abilitiesFor(etcd, ['upgrade', 'remove-member']).upgrade).toMatchObject({
-      reason: expect.stringContaining('last member of the old version'),
+      reason: expect.stringContaining('no longer accepts the old version'),
     });
   });
 

@@ -148,7 +148,7 @@ describe('a guarantee weaker than linearizability', () => {
     expect((await judge('bounded-counter', history, 5)).verdict).toBe('valid');
     const unsaid = await judge('bounded-counter', history);
     expect(unsaid.summary).toMatch(
-      /With the initial value 5 it would be correct: set it with --initial 5 \(the same holds for 2 of 2 keys\)/,
+      /With the initial value 5 the history would be correct: set it with --initial 5 \(the same holds for 2 of 2 keys\)/,
     );
     await expect(judge('bounded-counter', history, 'x')).rejects.toThrow(/initial value cannot be "x"/);
     await expect(async () => judge('set-full', events(['push', 1]))).rejects.toThrow(

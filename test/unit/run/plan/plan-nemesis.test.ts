@@ -68,7 +68,7 @@ it.each([
     expect(record.error).toBeUndefined();
     expect(Object.keys(record.counts.faults).sort()).toEqual(possible);
     expect(record.verdict).toBe('valid');
-    const told = `Not tested, because it is not supported here: ${impossible.join(' and ')} of ${name}.`;
+    const told = `These faults of ${name} are not supported here, so they were not tested: ${impossible.join(' and ')}.`;
     expect(record.narrative.join(' ')).toContain(told);
     expect(record.facts.notTested).toContain(`${name} without ${impossible[0]} (${impossible[0]} is too much for it)`);
   },
@@ -94,13 +94,15 @@ it('a nemesis of the defaults is left out if the backend supports none of its fa
     onProgress: () => {},
   });
   expect(record.options.nemeses.map(({ name }) => name)).toEqual(['packet']);
-  expect(record.narrative.join(' ')).toContain('not supported here: clock-jump and clock-rate of clock.');
+  expect(record.narrative.join(' ')).toContain(
+    'of clock are not supported here, so they were not tested: clock-jump and clock-rate.',
+  );
   expect(record.verdict).toBe('valid');
 });
 
 it('the run mentions no untested fault if the backend supports all', async () => {
   const record = await run(without(), 'packet');
-  expect(record.narrative.join(' ')).not.toContain('Not tested');
+  expect(record.narrative.join(' ')).not.toMatch(/not tested/i);
   expect(record.facts.notTested).toBeUndefined();
 });
 

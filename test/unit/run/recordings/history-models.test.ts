@@ -69,7 +69,7 @@ describe('a history whose model was guessed', () => {
   it('is unknown, not invalid, if the weakest model could not be checked', async () => {
     const unread = await judge('counter', [...COUNTED, read(3), ['add', 1]]);
     expect(unread.verdict).toBe('unknown');
-    expect(unread.summary).toMatch(/Whether it satisfies final-reads is undecided/);
+    expect(unread.summary).toMatch(/could not decide whether the history satisfies final-reads/);
   });
 
   it('is judged only by models that have all its operations', async () => {

@@ -159,7 +159,7 @@ function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Reque
     rule,
     evidence: [
       describeHolding(node, held),
-      `After that, it got the request (line ${line}). So it has either lost entries, for example by truncating its log for an older request, or compared them wrongly.`,
+      `After that, it got the request (line ${line}). So the node either compared the entries wrongly or lost them, for example by truncating its log for an older request.`,
     ],
     allowed: `to keep the entries that it has acknowledged, and to accept those after ${inWords(previous)}`,
     did: `rejected the entries after ${inWords(previous)}, which it had acknowledged`,

@@ -176,7 +176,7 @@ export class Leadership {
           story: [
             `${showTime(sentUs)}: ${id} ${isFirst ? 'became the leader of' : 'sent its last message to'} ${follower.id}.`,
             ...this.voters.explain(id),
-            `${showTime(dueUs)}: it had sent it nothing since. A leader sends each member a message at once, and then every ${formatDuration(heartbeatUs)} (§5.2).`,
+            `${showTime(dueUs)}: the leader had sent that follower nothing since. A leader sends each member a message at once, and then every ${formatDuration(heartbeatUs)} (§5.2).`,
           ],
         }));
       }
@@ -201,7 +201,7 @@ export class Leadership {
       rule: 'TimelyStepDown',
       title: `${id} still led term ${this.term}, although no majority had answered it for ${formatDuration(dueUs - heardUs)}`,
       story: [
-        `From ${showTime(heardUs)} on, ${id} got no answer from ${enumerated(silent)}, and so from no majority.`,
+        `From ${showTime(heardUs)} on, ${id} got no answer from ${enumerated(silent)}, so it had no majority.`,
         ...this.voters.explain(id),
         `${showTime(dueUs)}: it had not stepped down. It must step down after ${formatDuration(electionUs)}, because nodes that hear from it vote for no other candidate (thesis §6.2).`,
       ],

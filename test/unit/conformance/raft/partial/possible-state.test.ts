@@ -119,9 +119,9 @@ describe('the possible states of a node', () => {
     expect(describeAll([{ ...STATE, vote: null, applied: exactly(0) }])).toBe(
       'it was follower in term 2, no vote, log to index 3, commit index 1',
     );
-    expect(describeAll([ANYTHING])).toBe(
-      'it was of unknown role in term unknown, vote unknown, log to index unknown, commit index unknown',
-    );
+    expect(describeAll([ANYTHING])).toBe('it was in a state that the trace does not show');
+    expect(describeAll([{ ...ANYTHING, term: exactly(2) }])).toBe('it was in term 2');
+    expect(describeAll([{ ...ANYTHING, commit: exactly(2) }])).toBe('it was in a state with commit index 2');
     const unclear = { ...STATE, roles: ['candidate', 'leader'] as const, term: atLeast(2), applied: between(1, 3) };
     expect(describeAll([unclear, unclear])).toBe(
       'it was candidate or leader in term at least 2, vote for n1, log to index 3, commit index 1, applied 1 to 3',

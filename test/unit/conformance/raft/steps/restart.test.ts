@@ -118,7 +118,7 @@ describe('the verdict', () => {
     const { verdict, summary } = await judgeSteps(lines);
     return [verdict, summary];
   };
-  const trivial = 'has no received message or no appended entry, so hardly any rule was checked.';
+  const trivial = 'lacks either received messages or appended entries, so hardly any rule was checked.';
 
   it('is unknown without received messages or appended entries', async () => {
     const appended = LEGAL.findIndex(([, { name }]) => name === 'Append');
