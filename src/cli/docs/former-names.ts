@@ -1,3 +1,21 @@
+/**
+ * Former names of entries that began with an example, such as `clientPort: 8080`. Today's name is the first word. A general
+ * rule for first words would make `assay docs seed verdict` print only the first of its two topics.
+ */
+const FIELDS_WITH_EXAMPLES = `
+  address-1020011 atrestms-600 beside-sentinel-redis-sentinel byzantine-traitors-1 catchupms-60000
+  checksummedfiles-assaydatawal clientport-8080 command-id datafolder-varlibdb dependson-init-completed
+  electionms-electiontimeoutms-2-electiontimeoutms env-log-debug envfile-assaydataenv
+  files-assaydataserverconf-port-8080 firstnode-0 guessesroles-true healthcheck-redis-cli
+  immune-clock-jump-it-is-a-go-program intolerable-reads-reads-lease-clock-rate isolation-snapshot-isolation
+  keepsconnections-true leaderless-true leastnodes-3 leastthroughput-200 maybejob-true mayfailunder-kill
+  membershipchangems-3000 modes-assaydatakey-0o400 mostclients-20 mostnodes-7 packages-hashicorpraft peerports-7000
+  pernode-n1-hostnames-primary ports-admin-9000 poststart-command-mkdir program-server reportedterm-applied
+  rundefaults-rate-20 steadiness-options stickyclients-true takesanyjson-true volumes-name-certs
+`
+  .trim()
+  .split(/\s+/);
+
 /** Topics that were renamed, each with its name of today. Stored reports and users' notes still have the former names. */
 export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -6,56 +24,26 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
     'a-changed-program': 'replay-with-a-changed-program',
     'a-command': 'run-a-command-on-a-node',
     'a-library-or-another-machine': 'guide',
-    'address-1020011': 'address',
     'after-a-fix': 'prove-a-fix',
     'and-what-never-ran': 'code-coverage',
     assaydatasentinelconf: 'beside',
-    'atrestms-600': 'atrestms',
     audits: 'data-loss-checks',
-    'beside-sentinel-redis-sentinel': 'beside',
     binary: 'guide',
-    'byzantine-traitors-1': 'byzantine',
     calibration: 'campaigns-in-docker',
-    'catchupms-60000': 'catchupms',
     'changes-of-members': 'membership-changes-in-a-trace',
-    'checksummedfiles-assaydatawal': 'checksummedfiles',
-    'clientport-8080': 'clientport',
-    'command-id': 'command',
     dataa: 'poststart',
-    'datafolder-varlibdb': 'datafolder',
-    'dependson-init-completed': 'dependson',
     'early-breaks': 'early-connection-timeouts',
     'electionms-600': 'steadiness',
-    'electionms-electiontimeoutms-2-electiontimeoutms': 'electionms',
-    'env-log-debug': 'env',
-    'envfile-assaydataenv': 'envfile',
-    'files-assaydataserverconf-port-8080': 'files',
-    'firstnode-0': 'firstnode',
     functions: 'faults-at-a-function',
     greetconnection: 'greet',
-    'guessesroles-true': 'guessesroles',
     guest: 'simulator',
-    'healthcheck-redis-cli': 'healthcheck',
     hosted: 'nodes-that-are-not-servers',
     hunting: 'hunt',
     'image-redis7': 'images',
-    'immune-clock-jump-it-is-a-go-program': 'immune',
     'in-the-morning': 'read-the-nightly-results',
-    'intolerable-reads-reads-lease-clock-rate': 'intolerable',
     iscompletelines: 'iscomplete',
-    'isolation-snapshot-isolation': 'isolation',
     'isreadonly-true': 'volumes',
-    'keepsconnections-true': 'keepsconnections',
-    'leaderless-true': 'leaderless',
-    'leastnodes-3': 'leastnodes',
-    'leastthroughput-200': 'leastthroughput',
     libraft: 'packages',
-    'maybejob-true': 'maybejob',
-    'mayfailunder-kill': 'mayfailunder',
-    'membershipchangems-3000': 'membershipchangems',
-    'modes-assaydatakey-0o400': 'modes',
-    'mostclients-20': 'mostclients',
-    'mostnodes-7': 'mostnodes',
     'n1-healthy': 'dependson',
     'n2-started': 'dependson',
     'nodes-quorum-majoritynodes': 'steadiness',
@@ -64,30 +52,19 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
     'one-entry-is-one-cause': 'how-violations-are-grouped-into-bugs',
     operation: 'iscomplete',
     'options-server': 'command',
-    'packages-hashicorpraft': 'packages',
     'path-certs': 'volumes',
-    'peerports-7000': 'peerports',
-    'pernode-n1-hostnames-primary': 'pernode',
     ping: 'healthcheck',
-    'ports-admin-9000': 'ports',
-    'poststart-command-mkdir': 'poststart',
     probe: 'kinds-of-fault',
-    'program-server': 'program',
     'quorum-3': 'byzantine',
     races: 'races-between-threads',
-    'reportedterm-applied': 'reportedterm',
-    'rundefaults-rate-20': 'rundefaults',
     sequences: 'scripted-scenarios',
     'start-with-what-you-have': 'contents',
-    'steadiness-options': 'steadiness',
-    'stickyclients-true': 'stickyclients',
-    'takesanyjson-true': 'takesanyjson',
     'the-moment': 'choose-where-to-stop',
     'the-parts-of-the-services': 'which-services-get-faults',
     'toleratedstallms-100': 'steadiness',
     'user-root': 'poststart',
-    'volumes-name-certs': 'volumes',
     'what-is-judged': 'what-assay-checks-with-traitors',
     'what-was-excused': 'findings-not-counted-as-violations',
+    ...Object.fromEntries(FIELDS_WITH_EXAMPLES.map((name) => [name, name.replace(/-.*/, '')])),
   }),
 );
