@@ -84,7 +84,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     expect(await night(project, 6, 3)).toEqual([0, 'Bugs: 1 open (1 accepted).']);
     expect(project.read('results/latest/junit.xml')).not.toMatch(/<(failure|error)/);
     await outcome(project, 'serve --static');
-    expect(project.read('results/index.html')).toMatch(/Bugs of store: 1 open.*>N<.*>o<.*Operations.*but for known/s);
+    expect(project.read('results/index.html')).toMatch(
+      /Bugs of store: 1 open.*>N<.*>o<.*Operations.*except for known/s,
+    );
     expect(project.read('results/index.html')).not.toContain('data-delete="');
 
     const entry = project.read(`bugs/${name}/bug.json`);

@@ -209,6 +209,24 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     });
   });
 
+  it('selects two leaders when the second one appears, and ends a story at the earliest violation', async () => {
+    const { folder, record } = writeSampleRun(mkdtempSync(join(root, 'run-')), { verdict: 'invalid', seconds: 4 });
+    const story = ['Log of n1:\nI lead'];
+    const anomalies = [{ kind: 'two-leaders', title: 'two led', story, operations: [], fromUs: 5e5, toUs: 1e6 }];
+    const checks = [{ checker: 'status', verdict: 'invalid', summary: '', facts: {}, anomalies }, ...record.checks];
+    writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, checks, story: ['Both lead.'] }));
+    const file = join(folder, 'report.html');
+    writeFileSync(file, await renderHtml(folder));
+    const { page } = await openUrl(`${pathToFileURL(file).href}#item=anomaly-2-step-1`);
+    const inspector = page.locator('.inspector');
+    await timelineOf(page).press('a');
+    expect(await inspector.textContent()).toMatch(/two led.*--at 1\.000000s/);
+    await page.locator('.events').getByText('Log of n1:').click();
+    expect(await inspector.textContent()).toContain('I lead');
+    await page.keyboard.press('Home');
+    expect(await inspector.textContent()).toMatch(/^At 1\.000 s.*--at step:1/);
+  });
+
   it('says what it lacks for a moment, and has no debug command for a run in Docker', async () => {
     const { folder, record } = writeSampleRun(mkdtempSync(join(root, 'run-')), { verdict: 'valid', seconds: 1 });
     writeFileSync(
@@ -315,7 +333,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const { page, complaints } = await openUrl(pathToFileURL(file).href);
     await timelineOf(page).and(page.locator('[data-from-us]')).waitFor();
     await findOnTimeline(page, /n1: traitor, silent/);
-    expect(await page.locator('.tip').textContent()).toMatch(/misdeeds[1-9]\d*, as the node counted/);
+    expect(await page.locator('.tip').textContent()).toMatch(/misdeeds[1-9]\d*, counted by the traitor itself/);
     await findOnTimeline(page, /n2: primaryview1/);
     const phases = page.locator('#phases');
     await phases.getByRole('heading').click();

@@ -48,7 +48,7 @@ ${reachSection(campaign)}
 ${assertionsSection(campaign)}${functionsSection(campaign)}
 ${runsSection(campaign)}
 </main>
-<footer class="column">Written by Assay. This file loads nothing from the network. Its links need the run folders that are next to the campaign’s folder.</footer>`,
+<footer class="column">Written by Assay. This file loads nothing from the network. Links to runs work only while the run folders are next to the campaign’s folder.</footer>`,
   });
 }
 

@@ -189,7 +189,7 @@ function unknownCase(row: Count): OwnCase {
   return {
     name: `runs ${describeReason(row, REASONS_IN_NAMES)}: ${effectOf(row)}`,
     verdict: leavesOpen(row) ? 'unknown' : 'not-judged',
-    message: `${describeUnknownRuns(row)}.${first ? ` The first: ${first.title}: ${first.summary}` : ''}`,
+    message: `${describeUnknownRuns(row)}.${first ? ` The first such run: ${first.title}: ${first.summary}` : ''}`,
     details: first?.replay === undefined ? '' : `replay: ${first.replay}`,
   };
 }

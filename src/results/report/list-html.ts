@@ -83,7 +83,7 @@ function badge(entry: ListEntry): Markup {
   if (entry.kind === 'broken') return verdictBadge('unknown', 'Broken');
   const { finished, verdict } = recordOf(entry);
   if (verdict === 'invalid' && verdictOf(entry) === 'valid')
-    return html`${verdictBadge('valid')}<div class="checkfacts">but for known failures</div>`;
+    return html`${verdictBadge('valid')}<div class="checkfacts">except for known failures</div>`;
   // Show an invalid verdict even if unfinished: a stopped campaign may already have found a violation.
   return finished || verdictOf(entry) === 'invalid'
     ? verdictBadge(verdictOf(entry))

@@ -48,7 +48,7 @@ function periodStrip(period: TraitorPeriod): Strip {
       ]
     : [
         ...timesOf(period),
-        ['misdeeds', `${grouped(misdeeds)}, as the node counted`],
+        ['misdeeds', `${grouped(misdeeds)}, counted by the traitor itself`],
         ...(confirmed ? [] : ([['effect', 'NOT confirmed: the node never reported this behaviour']] as const)),
       ];
   return {

@@ -15,7 +15,7 @@ interface InspectorActions {
 }
 
 const HINT =
-  'Click anything on the timeline to inspect that moment. Until then, this pane follows the middle of the timeline.';
+  'Click anything on the timeline to inspect that moment. While nothing is selected, this pane shows the time at the blue line.';
 
 /** The pane beside the timeline: the selected item, and the debug command, node status, logs and messages of its moment. */
 export class Inspector {

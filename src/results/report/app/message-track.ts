@@ -106,7 +106,7 @@ export class MessageTrack implements Track {
       return;
     context.fillStyle = palette.color('muted');
     context.textAlign = 'left';
-    labels.write('Included only where lines are bold', left + 16, 16);
+    labels.write('Only the highlighted spans are included', left + 16, 16);
   }
 
   /**
@@ -159,13 +159,13 @@ function distanceTo([fromX, fromY, toX, toY]: Arrow, x: number, y: number): numb
   return Math.hypot(fromX + share * wide - x, fromY + share * tall - y);
 }
 
-function keyOf({ from, to, sentUs }: Pick<Message, 'from' | 'to' | 'sentUs'>): string {
-  return `message ${from} ${to} ${sentUs}`;
+function keyOf({ from, to, sentUs, content }: Pick<Message, 'from' | 'to' | 'sentUs' | 'content'>): string {
+  return `message ${from} ${to} ${sentUs} ${content}`;
 }
 
 export function messageHit({ from, to, type, content, sentUs, receivedUs }: Message): Hit {
   return {
-    key: keyOf({ from, to, sentUs }),
+    key: keyOf({ from, to, sentUs, content }),
     title: `${type} from ${from} to ${to}`,
     rows: [
       ['sent', formatTime(sentUs, 1)],

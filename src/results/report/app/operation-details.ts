@@ -30,7 +30,7 @@ export function operationHit(operations: OperationColumns, row: number, forcing:
         outcome === 'pending' ? 'never' : `${formatTime(endUs, 1)}, after ${formatDuration(endUs - invokeUs)}`,
       ],
       ...(dueUs < invokeUs
-        ? ([['due', `${formatDuration(invokeUs - dueUs)} earlier, when all processes were busy`]] as const)
+        ? ([['scheduled', `${formatDuration(invokeUs - dueUs)} earlier, but all client processes were busy`]] as const)
         : []),
       ...(node === '' ? [] : ([['answered by', node]] as const)),
       ...(forcing ? ([['note', 'one of the operations that prove the anomaly']] as const) : []),

@@ -1,7 +1,8 @@
 import { showTime } from '../../../core/kernel/units.js';
 import { parseStep, ROUNDING_US } from '../../story/step-time.js';
-import { type Finding, findingsOf, harmFirst, provenAtUs, shownAtUs } from '../../verdict/findings.js';
-import { anomalySpan, provingRows, provingSteps } from '../run-view/anomaly-span.js';
+import { mainFindingOf } from '../../verdict/failure.js';
+import { type Finding, findingsOf, harmFirst, provenAtUs } from '../../verdict/findings.js';
+import { anomalySpan, provingRows, provingSteps, selectedAtUs } from '../run-view/anomaly-span.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { faultHit } from './fault-track.js';
@@ -24,15 +25,14 @@ const AROUND_STEP_US = 200_000;
 
 export function runEventsOf(view: RunView): RunEvents {
   const { run } = view;
-  const findings = harmFirst(run);
-  const anomalies = findings.flatMap(({ checker, anomaly, others }) =>
+  const anomalies = harmFirst(run).flatMap(({ checker, anomaly, others }) =>
     [anomaly, ...others].map((each) => {
       const hit = anomalyHit(view, checker, each);
       return { ...hit, steps: each === anomaly ? proofHits(view, each, hit) : [] };
     }),
   );
   return {
-    story: findings[0] && anomalies[0] ? storyHits(view, findings[0].anomaly, anomalies[0]) : [],
+    story: storyHits(view),
     anomalies,
     notCounted: run.checks.flatMap(({ checker, marked = [] }) => marked.map((each) => anomalyHit(view, checker, each))),
     faults: view.faults.map(faultHit),
@@ -41,7 +41,7 @@ export function runEventsOf(view: RunView): RunEvents {
 
 function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): Hit {
   const rows = provingRows(view, anomaly);
-  const momentUs = Math.min(shownAtUs(anomaly) ?? provenAtUs(anomaly), view.endUs);
+  const momentUs = Math.min(selectedAtUs(checker, anomaly) ?? provenAtUs(anomaly), view.endUs);
   // At the time of a crash the process is gone, but `violation:` stops just before. It finds the first of a kind.
   const isNamed =
     checker === 'crashes' &&
@@ -62,22 +62,27 @@ function proofHits(view: RunView, anomaly: Anomaly, whole: Hit): Hit[] {
   const rows = provingRows(view, anomaly);
   return provingSteps(anomaly).map((step, index) => {
     const { timeUs, text } = parseStep(step, provenAtUs(anomaly));
-    const named = { key: stepKey(index, whole.key), title: text };
+    const quoted = step.split('\n').slice(1).join('\n');
+    const named = { key: stepKey(index, whole.key), title: text, rows: quoted ? [['text', quoted] as const] : [] };
     if (timeUs === undefined) return { ...whole, ...named };
     const operation = rows.find((row) => isAbout(view, row, text, timeUs));
     const endUs = view.operations.endUs[operation ?? -1];
     const momentUs = endUs !== undefined && showTime(endUs) === showTime(timeUs) ? endUs : timeUs + ROUNDING_US;
-    const [fromUs, toUs] = [Math.min(whole.fromUs, momentUs), Math.max(whole.toUs, momentUs)];
-    return { ...named, rows: [], fromUs, toUs, momentUs, operation };
+    return { ...named, fromUs: whole.fromUs, toUs: whole.toUs, momentUs, operation };
   });
 }
 
-function storyHits(view: RunView, anomaly: Anomaly, failure: Hit): Hit[] {
-  const { operations, run } = view;
+/** Each step has the moment at which `assay debug --at step:N` stops. */
+function storyHits(view: RunView): Hit[] {
+  const { operations, run, endUs } = view;
+  const main = mainFindingOf(run);
+  if (!main) return [];
+  const provenUs = provenAtUs(main.anomaly);
+  const failure = { ...anomalyHit(view, main.checker, main.anomaly), momentUs: Math.min(provenUs, endUs) };
   return (run.story ?? []).map((step, index, { length }) => {
-    const { timeUs, text } = parseStep(step, provenAtUs(anomaly));
+    const { timeUs, text } = parseStep(step, provenUs);
     const named = { key: stepKey(index), title: text, rows: [], debugAt: `step:${index + 1}` };
-    if (timeUs === undefined || (index === length - 1 && showTime(timeUs) === showTime(failure.momentUs ?? 0)))
+    if (timeUs === undefined || (index === length - 1 && showTime(timeUs) === showTime(provenUs)))
       return { ...failure, ...named };
     const momentUs = timeUs + ROUNDING_US;
     for (let row = firstFrom(operations, momentUs - 1000); row < firstFrom(operations, momentUs + 1); row++) {

@@ -151,16 +151,19 @@ export class Timeline {
     }, 300);
   }
 
-  /** Selects an item, and shows its time span with some time before and after it. */
+  /** Selects an item, and shows its time span and its moment with a margin. */
   private open(hit: Hit): void {
-    const margin = Math.max(hit.toUs - hit.fromUs, 20_000) * 0.3;
-    this.scene.viewport.show(hit.fromUs - margin, hit.toUs + margin);
+    const { momentUs = hit.fromUs } = hit;
+    const [fromUs, toUs] = [Math.min(hit.fromUs, momentUs), Math.max(hit.toUs, momentUs)];
+    const margin = Math.max(toUs - fromUs, 20_000) * 0.3;
+    this.scene.viewport.show(fromUs - margin, toUs + margin);
     this.pin(hit);
   }
 
   /** Opens the item that follows the selected one in a list, or else the first item. */
-  private openNext(hits: readonly Hit[]): void {
-    const next = hits[(hits.findIndex(({ key }) => key === this.scene.pinned?.key) + 1) % hits.length];
+  private openNext(hits: readonly (Hit & { readonly steps?: readonly Hit[] })[]): void {
+    const isPinned = ({ key }: Hit) => key === this.scene.pinned?.key;
+    const next = hits[(hits.findIndex((hit) => isPinned(hit) || hit.steps?.some(isPinned)) + 1) % hits.length];
     if (next) this.open(next);
   }
 

@@ -29,7 +29,7 @@ import { judgedRuns, sumCounts } from './sum-counts.js';
 /** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
 export function verdictWordOf(campaign: CampaignRecord): string {
   const verdict = decisiveVerdict(campaign);
-  if (verdict !== campaign.verdict) return `${VERDICT_WORDS[verdict]} but for known failures`;
+  if (verdict !== campaign.verdict) return `${VERDICT_WORDS[verdict]} except for known failures`;
   return campaign.finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
 }
 
@@ -93,7 +93,9 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
       // The rest of a run's headline is told with its failure.
       ...(first ? [splitHeadline(first.headline).headline] : []),
       `${grouped(invalid)} of ${all} found a violation.`,
-      ...(first ? [`The first: ${plainName(first.title)}.`, ...describeReproduced(first, first.headline)] : []),
+      ...(first
+        ? [`The first such run: ${plainName(first.title)}.`, ...describeReproduced(first, first.headline)]
+        : []),
       describeKnownRuns(campaign),
       campaign.proof && evidence?.summary,
       stopped,
@@ -112,10 +114,10 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const open = tally.filter(leavesOpen);
   const first = open[0]?.first;
   if (first) {
-    const leave = runsIn(open) === 1 ? 'leaves' : 'leave';
+    const prevent = runsIn(open) === 1 ? 'prevents' : 'prevent';
     const why = sentences(
-      `No violation was found, but ${grouped(runsIn(open))} of ${all} ${leave} the verdict open: ${describeReasons(open)}.`,
-      `The first: ${plainName(first.title)}.`,
+      `No violation was found, but ${grouped(runsIn(open))} of ${all} ${prevent} a valid verdict: ${describeReasons(open)}.`,
+      `The first such run: ${plainName(first.title)}.`,
       asSentence(withoutJson(first.summary)),
       stopped,
     );

@@ -31,7 +31,7 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
 <p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(counted, record), ...describeReproduced(failure, headline), ...[failure.divergence ?? [], failure.gaveUp ?? []].flat(), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${unusualPart(failure.unusual)}
-${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found it' : 'it was shrunk from'}</a>`}.</p>`}
+${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found the failure' : 'before shrinking'}</a>`}.</p>`}
 ${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure))}`;
 }
 

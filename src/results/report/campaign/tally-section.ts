@@ -21,8 +21,8 @@ export function tallySection(campaign: CampaignRecord): Markup {
   const isPartial = judged > 0 && judged < runsIn(tally);
   const avoided = describeAvoided(campaign);
   return html`<section id="tally"><h2>How the runs ended</h2>
-<p class="lede">${describeTally(tally)}${isPartial ? ` The totals at the top count only the operations and faults of ${count(judged, 'run')} with a verdict.` : ''}${avoided && ` ${avoided}`}</p>
-${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Unknown runs, and the first of them</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
+<p class="lede">${describeTally(tally)}${isPartial ? ` The totals at the top count only the operations and faults of the ${count(judged, 'run')} with a valid or invalid verdict.` : ''}${avoided && ` ${avoided}`}</p>
+${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Runs with an unknown verdict, and an example</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 
 function rowOf(row: Count): Markup {

@@ -26,7 +26,7 @@ export function describeEffect(row: Count): string {
   return leavesOpen(row) || row.role === 'replaced' ? effectOf(row) : 'tolerated among randomized runs';
 }
 
-/** Like {@link describeEffect}, but do not reword it: JUnit test names and the pages of old certificates contain it. */
+/** Like {@link describeEffect}, but do not reword it: JUnit test names contain it. */
 export function effectOf(row: Count): string {
   if (leavesOpen(row)) return 'rules out a valid verdict';
   if (row.role === 'replaced') return 'repeated';

@@ -31,7 +31,7 @@ export function phasesSection({ batchPhases: phases }: RunView): Markup | undefi
   const stretches = phases.stretches.map((stretch, index) => stretchTable(phases, stretch, index, index === open));
   return foldedSection(
     { id: 'phases', title: 'Phases of batches', gist: count(phases.highest, 'sequence number') },
-    html`<p class="lede">Each cell shows the last phase that a replica reached for a sequence number. Its time counts from when the first replica accepted the batch. ${
+    html`<p class="lede">Each cell shows the last phase that a replica reached for a sequence number. The time in a cell is measured from when the first replica accepted the batch. ${
       shown < phases.highest
         ? `The tables show ${grouped(shown)} of ${grouped(phases.highest)} sequence numbers: those around notable events.`
         : 'The tables show all sequence numbers.'

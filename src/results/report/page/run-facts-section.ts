@@ -27,7 +27,9 @@ export function runFactsSection({ run }: RunView): Markup {
     ['Trace events', grouped(counts.traceEvents)],
     [
       'Dropped operations',
-      counts.shed > 0 ? `${grouped(counts.shed)} that were due while every client process was busy` : undefined,
+      counts.shed > 0
+        ? `${grouped(counts.shed)}, because every client process was busy at the scheduled time`
+        : undefined,
     ],
     ['Hash of all events', run.streamHash],
     ...Object.entries(run.facts).map(([name, fact]): [string, string] => [capitalized(spaced(name)), fact]),

@@ -50,7 +50,7 @@ main > .folded { padding: 0; }
 .keys kbd { font: 600 11px/1 var(--mono); border: 1px solid var(--line); border-bottom-width: 2px; border-radius: 4px; padding: 0 4px; background: var(--panel); }
 .tip { position: absolute; z-index: 3; pointer-events: none; width: max-content; max-width: min(420px, 90%); background: var(--ink); color: var(--paper); border-radius: 6px; padding: 8px 11px; box-shadow: 0 4px 18px rgba(0,0,0,.22); overflow-wrap: anywhere; }
 .pinned dl, .tip dl { display: grid; grid-template-columns: max-content 1fr; gap: 0 12px; margin: 3px 0 0; font-size: 12px; }
-.pinned dt { color: var(--muted); } .tip dt { opacity: 0.75; } .pinned dd, .tip dd { margin: 0; }
+.pinned dt { color: var(--muted); } .tip dt { opacity: 0.75; } .pinned dd, .tip dd { margin: 0; white-space: pre-wrap; }
 
 .inspector { grid-area: inspector; display: flex; flex-direction: column; overflow-y: auto; border-left: 1px solid var(--line); }
 .inspector > * { flex: none; }

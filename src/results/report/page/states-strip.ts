@@ -17,7 +17,7 @@ export function statesStrip({ object, before, steps, refused }: States): Markup 
   const first = changes.at(-MAX_CHANGES - 1)?.state ?? before;
   const by = ({ operation, process, atUs }: States['refused']) =>
     html`<span class="by"><code>${operation}</code><small>process ${process}, ${formatTime(atUs, 1000)}</small></span>`;
-  return html`<div class="states"><p>What ${object} held, in an order that explains every answer before ${formatTime(refused.atUs, 1000)}:</p>
+  return html`<div class="states"><p>This order of operations explains every answer before ${formatTime(refused.atUs, 1000)}. The boxes show the value of ${object}:</p>
 <ol><li><code class="held">${first}</code></li>
 ${shown.map((step) => html`<li>${by(step)}<code class="held">${step.state}</code></li>`)}
 <li class="refused">${by(refused)}<b class="held">✗ no order allows this</b></li></ol></div>`;

@@ -50,7 +50,7 @@ ${timeCells(sides, endUs)}
     ),
   );
   return html`<h3>Twins</h3>
-<p class="lede">A twin is a second copy of a node, with the same name and keys. It starts from a copy of the node’s disk. Both copies follow the protocol, but each other node hears only one of them. Twins of several nodes hear each other, and so do the originals. Assay does not trust what a node reports after it gets a twin.</p>
+<p class="lede">A twin is a second copy of a node, with the same name and keys. It starts from a copy of the node’s disk. Both copies follow the protocol, but each other node hears only one of them. If several nodes have twins, twins talk to twins, and originals talk to originals. Assay does not trust what a node reports after it gets a twin.</p>
 <table class="stack"><thead><tr><th scope="col">Twins</th><th scope="col">Heard the original</th><th scope="col">Heard the twin</th><th scope="col">From</th><th scope="col">To</th><th scope="col">Observed</th></tr></thead>
 <tbody>${rows}</tbody></table>`;
 }

@@ -41,10 +41,10 @@ export function unusualPart(unusual: Unusual | undefined, name?: string): Markup
 function comparison(unusual: Unusual, page: Page = {}): Markup {
   const [basis, leads, doubtful] = [describeBasis(unusual), leadsOf(unusual), doubtfulOf(unusual)];
   const more =
-    unusual.more > 0 ? html`<p class="checkfacts">${grouped(unusual.more)} more are left out.</p>` : undefined;
+    unusual.more > 0 ? html`<p class="checkfacts">This list leaves out ${grouped(unusual.more)} more.</p>` : undefined;
   return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, page)}
 ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
-${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'weaker sign')}</summary>${table(doubtful, unusual, page)}${more}</details>` : more}`;
+${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'weaker hint')}</summary>${table(doubtful, unusual, page)}${more}</details>` : more}`;
 }
 
 function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTimeline }: Page): Markup | undefined {

@@ -1,4 +1,5 @@
-import type { Finding } from '../../verdict/findings.js';
+import { LIVENESS_CHECKS } from '../../../checkers/liveness/checks.js';
+import { type Finding, shownAtUs } from '../../verdict/findings.js';
 import { OUTCOMES } from '../../words/describe-operation.js';
 import type { RunView } from './run-view.js';
 
@@ -18,6 +19,14 @@ export interface AnomalyTimes {
 export function anomalyMoments({ fromUs, toUs }: AnomalyTimes, rows: readonly number[]): number[] {
   if (rows.length > 0) return [];
   return [...new Set([fromUs, toUs])].filter((timeUs) => timeUs !== undefined);
+}
+
+/**
+ * The moment that the page selects for an anomaly, which is the time in its headline. For a contradiction, such as two
+ * leaders in one term, that is the second half: until then, the nodes' status shows nothing wrong.
+ */
+export function selectedAtUs(checker: string, anomaly: Finding['anomaly']): number | undefined {
+  return LIVENESS_CHECKS.includes(checker) ? shownAtUs(anomaly) : (anomaly.toUs ?? anomaly.fromUs);
 }
 
 /** The time span that explains an anomaly, with a small margin. Undefined if the anomaly gives no time. */

@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../../core/history/events.js';
+import { plainEventText } from '../../../core/history/plain-event-text.js';
 import { type FaultSpan, Timeline } from '../../../core/history/timeline.js';
 import { firstAt } from '../../../core/kernel/binary-search.js';
 import { nodesOf } from '../../../core/ports/faults.js';
@@ -53,13 +54,13 @@ export class FaultWindows {
       description: describeFault(fault, this.timeline.copied) + asAt(inject.at),
       nodes: nodesOf(fault),
       fromUs,
-      inject: inject.probe,
+      inject: inPlainWords(inject.probe),
       ...(fault.kind === 'byzantine' && idleUs.has(inject.timeUs) && { idle: 'reported no misdeed' }),
       ...(inject.probe.confirmed && heal?.probe.hits?.length === 0 && { idle: 'hit nothing' }),
       acknowledged,
       toUs: heal?.timeUs ?? endUs,
       healed: heal !== undefined,
-      ...(heal && { heal: heal.probe }),
+      ...(heal && { heal: inPlainWords(heal.probe) }),
     }));
   }
 
@@ -67,4 +68,8 @@ export class FaultWindows {
     const dropped = this.acknowledged.size - MAX_FAULTS;
     return dropped > 0 ? [`${dropped} faults after the first ${MAX_FAULTS}`] : [];
   }
+}
+
+function inPlainWords(probe: FaultWindow['inject']): FaultWindow['inject'] {
+  return { ...probe, detail: plainEventText(probe.detail) };
 }

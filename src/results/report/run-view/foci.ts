@@ -1,8 +1,9 @@
 import type { Micros } from '../../../core/kernel/units.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { parseStep } from '../../story/step-time.js';
-import { findingsOf, shownAtUs } from '../../verdict/findings.js';
+import { type Finding, findingsOf, shownAtUs } from '../../verdict/findings.js';
 import type { Focus } from '../messages/messages.js';
+import { selectedAtUs } from './anomaly-span.js';
 
 /**
  * How many messages to show around an anomaly. Only the cause gets many, because a campaign writes hundreds of reports.
@@ -11,12 +12,17 @@ const AROUND_CAUSE = 3000;
 const AROUND_OTHERS = 100;
 const MAX_MOMENTS = 60;
 
-/** The times around which the page shows messages and logs: the one that the reader chose, and those of the anomalies and story steps. */
+/**
+ * The times around which the page shows messages and logs: the time that the reader chose, and those of the anomalies and
+ * story steps. Faults are not among them, because reading the trace again would make a valid run about a sixth slower.
+ */
 export function fociOf({ checks, story = [] }: RunRecord, aroundUs: Micros | undefined): Focus[] {
   const findings = findingsOf(checks);
-  const anomalies = [...findings.map(({ anomaly }) => anomaly), ...findings.flatMap(({ others }) => others)];
+  const repeats = findings.flatMap(({ checker, others }) => others.map((anomaly) => ({ checker, anomaly })));
+  const timesOf = ({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>) =>
+    [selectedAtUs(checker, anomaly), shownAtUs(anomaly)].filter((timeUs) => timeUs !== undefined);
   const steps = story.flatMap((step) => parseStep(step, Number.POSITIVE_INFINITY).timeUs ?? []);
-  const moments = [...new Set([...anomalies.flatMap((anomaly) => shownAtUs(anomaly) ?? []), ...steps])].slice(
+  const moments = [...new Set([...findings.flatMap(timesOf), ...steps, ...repeats.flatMap(timesOf)])].slice(
     0,
     MAX_MOMENTS,
   );

@@ -1,6 +1,7 @@
 import { describeBreak, isBroken } from '../../../core/history/assertions.js';
 import { describeCrash } from '../../../core/history/crash-words.js';
 import type { Phase, RunEvent } from '../../../core/history/events.js';
+import { plainEventText } from '../../../core/history/plain-event-text.js';
 import { Traitors } from '../../../core/history/traitors.js';
 import { unreachable } from '../../../core/kernel/errors.js';
 import { FaultWindows } from './fault-windows.js';
@@ -8,7 +9,10 @@ import { LoadSummary } from './load-summary.js';
 import type { NodeTracks } from './node-tracks.js';
 import type { Note, PhaseSpan } from './run-view.js';
 
-const EXCUSED = { 'bad-disk': ', which a bad disk excuses', traitor: ', which proves nothing of a traitor' } as const;
+const EXCUSED = {
+  'bad-disk': ' (not counted as a violation, because Assay had injected a disk fault)',
+  traitor: ' (not counted as a violation, because the node was a traitor)',
+} as const;
 
 /** Notes beyond this number are only counted. */
 const MAX_NOTES = 300;
@@ -61,7 +65,7 @@ export class HistorySummary {
       case 'note':
         this.faults.observe(event);
         this.traitors.observe(event);
-        this.note(event.timeUs, event.text);
+        this.note(event.timeUs, plainEventText(event.text));
         return;
       case 'digest':
       case 'trace':

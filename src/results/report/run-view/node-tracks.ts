@@ -92,7 +92,9 @@ export class NodeTracks {
     const spacingUs = Math.max(0, ...tracks.map(({ tracedCommit }) => tracedCommit.spacingUs));
     return [
       ...(dropped > 0
-        ? [`${dropped} changes of roles and ${pluralOf(this.words.term)}, after the first ${MAX_CHANGES} of a node`]
+        ? [
+            `${dropped} changes of roles and ${pluralOf(this.words.term)}. The page shows the first ${MAX_CHANGES} changes of each node`,
+          ]
         : []),
       ...(spacingUs > 0
         ? [

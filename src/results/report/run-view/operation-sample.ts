@@ -108,10 +108,10 @@ export class OperationSample {
     const shown = this.all.length + near.items().length + unusual.items().length + other.items().length;
     const { chosen } = this;
     const around = chosen
-      ? `all operations from ${formatTime(Math.max(0, chosen.fromUs), 10_000)} to ${formatTime(chosen.toUs, 10_000)}, `
+      ? `The page shows all operations from ${formatTime(Math.max(0, chosen.fromUs), 10_000)} to ${formatTime(chosen.toUs, 10_000)}. `
       : '';
     return [
-      `${grouped(total - shown)} of ${grouped(total)} operations. To see all operations around a given time, such as 12.5 s: npx --no assay report ${this.id} --around 12.5s. The page shows ${around}all operations that prove an anomaly, ${share(near)} of those near an anomaly or near the beginning or end of a fault, ${share(unusual)} of the slow and the unsuccessful ones, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
+      `${grouped(total - shown)} of ${grouped(total)} operations. To see all operations around a given time, such as 12.5 s: npx --no assay report ${this.id} --around 12.5s. ${around}The page always shows all operations that prove an anomaly. Near anomalies, injections and heals, the page shows ${share(near)} of the operations. Elsewhere, the page shows ${share(unusual)} of the slow or unsuccessful operations, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
     ];
   }
 

@@ -173,7 +173,7 @@ describe('the page of a campaign', () => {
     expect(campaignRecordSchema.parse(campaign)).toEqual(campaign);
     const page = renderCampaignHtml(campaign);
     expect(page).toContain('<span>Invalid</span>');
-    expect(page).toContain('1 of 2 runs found a violation. The first: register × kill (sim).');
+    expect(page).toContain('1 of 2 runs found a violation. The first such run: register × kill (sim).');
     for (const { runId } of campaign.runs) expect(page).toContain(`href="../${runId}/report.html"`);
     expect(page).toContain('script-src &#39;none&#39;');
   });

@@ -79,7 +79,9 @@ describe('repeated, varied and excused runs', () => {
     expect(xml).toContain('failures="0" errors="0"');
     expect(xml).toContain('<property name="runs" value="12"/>');
     expect(xml).toContain('<property name="unknown: excused" value="3"/>');
-    expect(xml).toContain('<skipped message="1 run with too little evidence. The first: the first replaced run');
+    expect(xml).toContain(
+      '<skipped message="1 run with too little evidence. The first such run: the first replaced run',
+    );
     const list = renderListPage('results', await listResults(stored(certification()).store), '');
     expect(list).toContain('12 runs: 8 valid, 4 unknown');
   });
@@ -112,7 +114,7 @@ describe('a certification', () => {
   it('names a varied run without a folder that leaves its verdict open', () => {
     const campaign = certification(unknown(1, 'drawn', 'harness'));
     expect(wordsOf(renderCampaignHtml(campaign))).toContain(
-      '1 of 13 runs leaves the verdict open: 1 that Assay could not finish. The first: the first drawn run. It had harness.',
+      '1 of 13 runs prevents a valid verdict: 1 that Assay could not finish. The first such run: the first drawn run. It had harness.',
     );
     expect(campaignJunit(campaign)).toContain('name="runs not finished by the harness');
     expect(campaignJunit(campaign)).toMatch(
@@ -189,7 +191,7 @@ describe('a hunt', () => {
     expect([...page.matchAll(/<section id="(\w+)"/g)].map(([, id]) => id)).toEqual(['failures', 'tally']);
     expect(page).toContain('<li>n1 voted twice.</li>');
     for (const id of ['story', 'smallest', 'inconclusive']) expect(page).toContain(`href="../${id}/report.html"`);
-    expect(wordsOf(page)).toContain('4 of 60 runs found a violation. The first: run 2.');
+    expect(wordsOf(page)).toContain('4 of 60 runs found a violation. The first such run: run 2.');
     expect(campaignJunit(hunt)).toMatch(
       /<failure [^>]*> {2}n1 voted twice\.&#10;.*replay: npx --no assay replay story</,
     );
