@@ -16,7 +16,8 @@ const FAILOVER_US = 100_000;
  * @param newer an operation that proves that the key held a newer value before `read` began: the write or a read of
  *   that value
  * @returns the acknowledged write of that value, if it is lost. It is not `isCertain` if one stale replica would explain
- *   the rest of the history too. `hidden` if the node that answered the read overwrote the key long after the write.
+ *   the rest of the history too. `hidden` if the node that answered the read overwrote the key long after the write,
+ *   or if a concurrent write may have replaced the value.
  */
 export function lostWrite(
   all: readonly Recorded[],
@@ -58,8 +59,21 @@ export function lostWrite(
   const isTakenOver =
     read.node !== undefined && nextUpdate?.node === read.node && read.call - firstMissedUs >= FAILOVER_US;
   if (!isBuiltOn && !(endsOlder && (last !== read || !(wasSeen || mayLag)))) return isTakenOver ? 'hidden' : undefined;
+  // Writes of 1 and 2 overlap, and reads return 1 and then 2. If 2 was written last, only the first read is wrong.
+  if (newer !== write && (originOf(updates, older, read)?.return ?? -Infinity) >= write.call) return 'hidden';
   const isOneReplica = read.node !== write.node && later.every(({ node }) => node === read.node);
   return { write, isCertain: isBuiltOn || (last !== read && !isOneReplica) };
+}
+
+/** The plain write from which compare-and-sets have led to the value that `read` returned. */
+function originOf(updates: readonly Recorded[], value: Scalar, read: Recorded): Recorded | undefined {
+  let wanted = value;
+  for (const update of updates.toReversed()) {
+    if (update.call > read.call || writtenValue(update) !== wanted) continue;
+    if (update.input.f !== 'cas') return update;
+    wanted = update.input.expected;
+  }
+  return undefined;
 }
 
 /** Whether the list was read again after `read`, and none of those reads contains the element. */

@@ -9,15 +9,18 @@ import { setAside } from '../../../../src/results/verdict/known-findings.js';
  * An operation: its start in milliseconds, the node that answered, its function, and the value that was written or
  * read.
  */
-type Done = readonly [atMs: number, node: string, f: string, value: Value, key?: string];
+type Done = readonly [atMs: number, node: string, f: string, value: Value, key?: string, tookMs?: number];
 
 function check(history: readonly Done[], model: 'cas-register' | 'append-list' = 'cas-register'): CheckResult {
   const checker = linearizability({ model });
-  for (const [process, [atMs, node, f, value, key = 'k1']] of history.entries()) {
+  const events = history.flatMap(([atMs, node, f, value, key = 'k1', tookMs = 0.5], process) => {
     const isRead = f === 'read';
-    checker.observe({ kind: 'invoke', timeUs: atMs * 1000, process, f, key, ...(!isRead && { value }) });
-    checker.observe({ kind: 'ok', timeUs: atMs * 1000 + 500, process, f, key, node, ...(isRead && { value }) });
-  }
+    return [
+      { kind: 'invoke', timeUs: atMs * 1000, process, f, key, ...(!isRead && { value }) },
+      { kind: 'ok', timeUs: (atMs + tookMs) * 1000, process, f, key, node, ...(isRead && { value }) },
+    ] as const;
+  });
+  for (const event of events.sort((one, other) => one.timeUs - other.timeUs)) checker.observe(event);
   return checker.conclude(5000) as CheckResult;
 }
 
@@ -49,6 +52,20 @@ describe('a read of an older value', () => {
     const titleWith = (last: Done) => check([...before, [5000, 'n2', 'read', 1], last]).anomalies[0]?.title;
     expect(titleWith([9000, 'n1', 'read', 1])).toMatch(/2 had been .* 0\.01\d s: that write is lost/);
     expect(titleWith([9000, 'n2', 'read', 1])).toMatch(/, and no later operation finds it/);
+  });
+
+  it('shows no lost write if a concurrent write may have replaced the value', () => {
+    const after = (secondWriteMs: number) =>
+      check([
+        [0, 'n1', 'write', 1],
+        [secondWriteMs, 'n1', 'write', 2],
+        [10, 'n1', 'cas', [1, 3], 'k1', 100],
+        [20, 'n2', 'read', 2],
+        [50, 'n1', 'read', 3],
+        [9000, 'n1', 'read', 3],
+      ]).anomalies[0];
+    expect(after(0)).toMatchObject({ kind: 'stale-read', formerKind: 'lost-write' });
+    expect(after(5)).toMatchObject({ kind: 'lost-write' });
   });
 
   it('shows a lost write if a compare-and-set builds on it, or if it stays to the end', () => {
