@@ -1,10 +1,9 @@
-import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { turnOfCommit } from './.tooling/turn.mjs';
 import { bindImports } from './test/support/bind-imports.js';
-import { COMPILER_FLAGS } from './test/support/compiler-flags.js';
-import { inLanes, LANES, LanesFirst } from './test/support/lanes.js';
+import { COMPILER_FLAGS, HEAP_FLAGS } from './test/support/compiler-flags.js';
+import { inLanes, LanesFirst, workers } from './test/support/lanes.js';
 import { IS_NIGHTLY, sized } from './test/support/nightly.js';
 
 // Only `npm test` takes turns by itself: whoever runs one file wants all of it.
@@ -42,7 +41,7 @@ const common = {
 const sharedModules = { isolate: false, unstubEnvs: true };
 /** Tests compare printed text, and `CI` or a terminal would turn colours on. */
 const env = { NO_COLOR: '1' };
-const execArgv = [...COMPILER_FLAGS];
+const execArgv = [...COMPILER_FLAGS, ...HEAP_FLAGS];
 const GIVE_WAY = 'test/support/give-way.ts';
 const EACH_FILE = ['test/support/unstub-envs.ts', 'test/support/turn-of-file.ts'];
 const setupFiles = [GIVE_WAY, ...EACH_FILE, 'test/support/seed-properties.ts'];
@@ -51,8 +50,7 @@ const globalSetup = ['test/support/build.ts'];
 export default defineConfig({
   test: {
     globalSetup: ['test/support/announce-turn.ts'],
-    // The lanes mostly wait, and together keep about one core busy. Each further worker compiles all hot code again.
-    maxWorkers: Math.max(1, availableParallelism() - 1) + LANES,
+    maxWorkers: workers(),
     // The projects share the workers, in the order of their names. The short files of `unit` leave no core idle at the end.
     sequence: { sequencer: LanesFirst },
     projects: [

@@ -93,7 +93,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     renameSync(dirname(first), dirname(moved));
   });
 
-  it('is packed with a list of its files, without variables and without the files that it did not open', () => {
+  inTurn(it)('is packed with a list of its files, without variables and without the files that it did not open', () => {
     expect(packing.exitCode, packing.all).toBe(1);
     for (const name of ['keeper', 'start.sh', 'port', 'systems/started.ts', 'lib/races.ts'])
       expect(packing.stdout).toContain(`./${name}\n`);
@@ -104,7 +104,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     expect(readdirSync(dirname(archive))).toEqual(['bug.tar.gz']);
   });
 
-  it('replays from its archive to the byte, without the project, but only with consent', async () => {
+  inTurn(it)('replays from its archive to the byte, without the project, but only with consent', async () => {
     const refused = await quickAssay(home, ['replay', archive]);
     expect([refused.exitCode, refused.stderr]).toEqual([254, expect.stringContaining('add --trust')]);
     const { stdout, exitCode } = await assay(home, ['replay', archive, '--trust']);
@@ -128,7 +128,7 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     );
   });
 
-  it('has the same events in another folder and with another PATH', async () => {
+  inTurn(it)('has the same events in another folder and with another PATH', async () => {
     expect((await assay(moved, ['replay', id], pathOf(moved, '/opt/a:/opt/b:'))).stdout).toContain('to the byte.');
   });
 

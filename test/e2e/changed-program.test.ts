@@ -1,6 +1,6 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from '../../src/results/store/schedule-file.js';
 import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
@@ -56,6 +56,9 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     const { stdout, stderr } = await assay('run', 'journal', '--bin', './journal', ...FLAGS.join(' ').split(' '));
     expect(latest().verdict, stdout + stderr).toBe('invalid');
     found = latest().id;
+    // The budget only stores the schedule. That may take 10 s, so the clock is slowed for a busy machine.
+    const [now, beganMs] = [performance.now.bind(performance), performance.now()];
+    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => beganMs + (now() - beganMs) / 30);
     shrunk = JSON.parse((await assay('shrink', found, '--budget', '1ms', '--json')).stdout).smallest.id;
     stored = await readScheduleFile(join(folder, 'results', shrunk, 'schedule.json'));
     const faults = stored.schedule.faults.map(({ after: _, ...timed }) => timed);

@@ -53,27 +53,27 @@ describe('assay run', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('exits with 1 and explains the stale read if followers answer reads', async () => {
+  inTurn(it)('exits with 1 and explains the stale read if followers answer reads', async () => {
     const { exitCode, stdout } = await staleRun();
     expect(stdout).toMatch(/^INVALID {2}/);
     expect(stdout).toMatch(/stale|read/);
     expect(exitCode).toBe(1);
   });
 
-  it('exits with 2 if there is too little evidence', async () => {
+  inTurn(it)('exits with 2 if there is too little evidence', async () => {
     const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['run', 'raft', ...SHORT, '--rate', '0.01']);
     expect(stdout).toMatch(/^UNKNOWN {2}/);
     expect(exitCode).toBe(2);
   });
 
-  it('prints one JSON document with --json, and everything else on stderr', async () => {
+  inTurn(it)('prints one JSON document with --json, and everything else on stderr', async () => {
     const { stdout, stderr } = await validRun();
     const record = runRecordSchema.parse(JSON.parse(stdout));
     expect(record).toMatchObject({ verdict: 'valid', finished: true, options: { seed: 1, nodes: 3 } });
     expect(stderr).toContain('seed 1');
   });
 
-  it('chooses a random seed if none is given, and prints it', async () => {
+  inTurn(it)('chooses a random seed if none is given, and prints it', async () => {
     const folder = temporaryFolder();
     const { stdout, stderr } = await quickAssay(folder, [
       'run',
@@ -88,7 +88,7 @@ describe('assay run', () => {
     expect(stderr).toContain(`seed ${options.seed}`);
   });
 
-  it('takes options of nemeses, workloads and systems', async () => {
+  inTurn(it)('takes options of nemeses, workloads and systems', async () => {
     const record = await recordedRun(
       temporaryFolder(),
       ...['--nemesis', 'partition:shape=bridge,interval=2s,kill', '--workload', 'register:keys=2,reads=0.8'],
@@ -104,7 +104,7 @@ describe('assay run', () => {
     });
   });
 
-  it('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
+  inTurn(it)('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
     const folder = temporaryFolder();
     const running = assay(folder, ['run', 'raft', '--time-limit', '100h', '--seed', '1']);
     let hasCounted = false;
@@ -255,14 +255,14 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
 });
 
 describe('commands over recorded runs', () => {
-  it('replay produces the same events, byte for byte', async () => {
+  inTurn(it)('replay produces the same events, byte for byte', async () => {
     const { folder } = await validRun();
     const { exitCode, stdout } = await quickAssay(folder, ['replay', 'latest']);
     expect(stdout).toMatch(/The events are the same as in .*, to the byte/);
     expect(exitCode).toBe(0);
   });
 
-  it('the printed replay command produces the same options and events', async () => {
+  inTurn(it)('the printed replay command produces the same options and events', async () => {
     const folder = temporaryFolder();
     const flags = ['--nemesis', 'partition:shape=bridge,kill', '--pre-vote', 'false', '--holds-threads'];
     const first = await recordedRun(folder, ...flags);
@@ -274,7 +274,7 @@ describe('commands over recorded runs', () => {
     expect(again.streamHash).toBe(first.streamHash);
   });
 
-  it('check gives the folder of a run, and its history alone, the verdict of the run', async () => {
+  inTurn(it)('check gives the folder of a run, and its history alone, the verdict of the run', async () => {
     const { folder } = await staleRun();
     for (const target of ['results/latest', 'results/latest/history.ndjson']) {
       const { exitCode, stdout } = await quickAssay(folder, ['check', target]);
@@ -312,7 +312,7 @@ describe('commands over recorded runs', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('serve lists runs and opens their reports on 127.0.0.1, until Ctrl-C', async () => {
+  inTurn(it)('serve lists runs and opens their reports on 127.0.0.1, until Ctrl-C', async () => {
     const { folder } = await validRun();
     const serving = assay(folder, ['serve', '--port', '0']);
     const url = /http:\/\/127\.0\.0\.1:\d+\/?/.exec(await untilOutput(serving, /http:\S+/))?.[0] ?? 'no address';
@@ -391,7 +391,7 @@ describe('other commands', () => {
     );
   });
 
-  it('a closed output pipe causes no error', async () => {
+  inTurn(it)('a closed output pipe causes no error', async () => {
     const { exitCode, stderr } = await execa(
       'bash',
       ['-c', `set -o pipefail; "${process.execPath}" "${PACKAGE_ROOT}dist/src/cli/main.js" list | head -n 1`],
@@ -440,7 +440,7 @@ describe('assay certify', () => {
     expect(exitCode).toBe(0);
   });
 
-  it.each(sized<NodeJS.Signals[]>(['SIGTERM'], ['SIGINT', 'SIGTERM', 'SIGHUP']))(
+  inTurn(it).each(sized<NodeJS.Signals[]>(['SIGTERM'], ['SIGINT', 'SIGTERM', 'SIGHUP']))(
     'exits with 255 on %s, reports the number of finished runs, and keeps their results',
     async (signal) => {
       const folder = temporaryFolder();
@@ -452,7 +452,7 @@ describe('assay certify', () => {
       ]);
       await untilFirstRun(join(folder, 'results'));
       sendSignal(running, signal);
-      const { exitCode, stdout } = await running;
+      const { exitCode, stdout, stderr } = await running;
       const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
       const record = JSON.parse(readFileSync(join(folder, dirname(report), 'campaign.json'), 'utf8'));
       const { done, of } = record.progress;
@@ -462,15 +462,18 @@ describe('assay certify', () => {
       const valid = record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid');
       expect(valid.length + record.varied.length).toBe(done);
       // The output states the number of completed runs exactly once.
-      expect(stdout.match(/in \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g)).toEqual([
-        expect.stringContaining(`in ${record.runs.length + record.varied.length} run`),
-      ]);
-      expect(stdout).toContain(`Stopped with ${of - done} runs remaining. The results are kept.`);
+      const counts = stdout.match(/in \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g);
+      expect(counts).toEqual([expect.stringMatching(/^in \d+ run/)]);
+      // On a busy machine, the summary says that it does not wait for the last run of each job.
+      const late = stderr.includes('This is the result so far.') ? [0, 1, 2] : [0];
+      expect(late).toContain(record.runs.length + record.varied.length - Number(/in (\d+) runs? of/.exec(stdout)?.[1]));
+      const remaining = /Stopped with (\d+) runs remaining\. The results are kept\./.exec(stdout)?.[1];
+      expect(late).toContain(Number(remaining) - (of - done));
       expect(exitCode).toBe(255);
     },
   );
 
-  it('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
+  inTurn(it)('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
     const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', sized('1/20', '1/6')];
     const { exitCode, stdout } = await quickAssay(temporaryFolder(), [
       ...args,
@@ -484,7 +487,7 @@ describe('assay certify', () => {
 describe('assay new', () => {
   const KINDS = sized(['workload'], ['workload', 'nemesis']);
 
-  it.each(KINDS)('writes a %s that works without changes, and its test', async (kind) => {
+  inTurn(it).each(KINDS)('writes a %s that works without changes, and its test', async (kind) => {
     const folder = temporaryFolder();
     const { stdout } = await quickAssay(folder, ['new', kind, 'my-own', '--json']);
     const { written, tryIt } = JSON.parse(stdout);

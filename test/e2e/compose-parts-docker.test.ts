@@ -140,6 +140,8 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
       removal ??= remove(run);
     });
     await removal;
-    await expect(create(run).finally(() => remove(`${run}-own`))).rejects.toThrow(`which the network ${run}-own has`);
+    await expect(create(run).finally(() => remove(`${run}-own`))).rejects.toThrow(
+      `which the network ${run}-own already uses`,
+    );
   });
 });

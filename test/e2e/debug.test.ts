@@ -25,7 +25,7 @@ function latestIn(folder: string): { readonly file: string; readonly record: Run
 }
 
 describe('assay debug', () => {
-  it('stops at the violation, with the command that a failed run prints', async () => {
+  inTurn(it)('stops at the violation, with the command that a failed run prints', async () => {
     const { folder, stdout } = await staleRun();
     const debugged = await quickAssay(folder, printedIn(stdout));
     const [, time, title] = /^Stopped at (.*?), at the violation: (.*)\.$/m.exec(debugged.stdout) ?? [];
@@ -149,7 +149,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc'))('assay debug of a 
     expect((await debug('--at 1ms --node n1′')).stderr).toContain('n1′ has not started at that moment');
   });
 
-  it('gives a command its own flags, stdout and the exit code, at the end of a valid run', async () => {
+  inTurn(it)('gives a command its own flags, stdout and the exit code, at the end of a valid run', async () => {
     const { assay, results } = await keeperRun('never');
     const files = join(results, 'files');
     const ended = await assay(

@@ -30,9 +30,12 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     expect(output).toContain(SAME);
   };
 
-  it('breaks in a follower in C, waits 5 s, goes on and back, and the replay has the hash of the run', async () => {
-    expectThoughts(await gdbOn(await runFollowers(), EARLY, thinks('apply', 'entry->index')));
-  });
+  inTurn(it)(
+    'breaks in a follower in C, waits 5 s, goes on and back, and the replay has the hash of the run',
+    async () => {
+      expectThoughts(await gdbOn(await runFollowers(), EARLY, thinks('apply', 'entry->index')));
+    },
+  );
 
   inTurn(it)('lists the same threads to a gdb that reads no XML', async () => {
     const folder = await runFollowers();
@@ -47,7 +50,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     expect(listed).toEqual(await threads('auto'));
   });
 
-  it('ends when gdb does, without playing the rest of the run', async () => {
+  inTurn(it)('ends when gdb does, without playing the rest of the run', async () => {
     const args = ['debug', 'latest', ...EARLY, '--', ...batchOf(['monitor time'])];
     const { all, exitCode } = await assay(await runFollowers(), args);
     expect([exitCode, timesIn(all).length]).toEqual([0, 1]);

@@ -54,7 +54,7 @@ inTurn(it)('a hunt of a guest that reads the real clock is not valid, and names 
   expect(hunted.exitCode).toBe(2);
 });
 
-it('shrinking says that such a guest is not deterministic', async () => {
+inTurn(it)('shrinking says that such a guest is not deterministic', async () => {
   const folder = folderWith('time.time_ns() // 1000 if count % 2 else 7');
   expect((await quickAssay(folder, ['run', ...GUEST, ...SHORT])).exitCode).toBe(1);
   expect(flat(await quickAssay(folder, ['shrink', 'latest']))).toMatch(

@@ -9,7 +9,7 @@ import { inTurn } from '../support/turns.js';
 
 const HUNT = ['hunt', 'raft', '--jobs', sized('1', '2'), '--json'];
 
-it('a hunt stores a run that shows the bug, and its replay has the same events', async () => {
+inTurn(it)('a hunt stores a run that shows the bug, and its replay has the same events', async () => {
   const folder = temporaryFolder();
   const { exitCode, stdout } = await quickAssay(folder, [
     ...HUNT,

@@ -5,6 +5,7 @@ import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const example = (file: string) => join(PACKAGE_ROOT, 'src/guests/lock-step/examples', file);
 const UNDER_POWER =
@@ -55,7 +56,7 @@ describe.each(['gossip.py', 'gossip.mjs'])('the example %s', (file) => {
   });
 });
 
-it('a node that does not sync loses elements', async () => {
+inTurn(it)('a node that does not sync loses elements', async () => {
   const careless = script(readFileSync(example('gossip.py'), 'utf8').replace('say({"sync": True})', 'pass'));
   const { record } = await runNode(careless, UNDER_POWER);
   expect(record.checks.find(({ checker }) => checker === 'set-full')?.verdict).toBe('invalid');
@@ -76,7 +77,7 @@ describe('a node that misbehaves', () => {
   it('and garbles a line of lock-step is told the right ones', () =>
     ends(`echo '{"idle":true,"wake":5}'; read -r line`, 'The lines of lock-step are'));
 
-  it('and logs for ever spins', () => ends('yes >&2', 'spins without waiting'));
+  inTurn(it)('and logs for ever spins', () => ends('yes >&2', 'spins without waiting'));
 
   nightly(it)('and spins makes the run unknown, with its stack', async () => {
     const { record } = await runNode(

@@ -8,6 +8,7 @@ import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { PYTHON_RAFT } from '../support/python-raft.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const { bin } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
 const RAFT_NODE = join(PACKAGE_ROOT, bin['assay-raft-node']);
@@ -36,7 +37,7 @@ async function askOnce(program: string, args: readonly string[], folder: string,
 }
 
 describe('a Raft as a process that speaks in lines', () => {
-  it.each([
+  inTurn(it).each([
     ['assay-raft-node', RAFT_NODE, FAST],
     ['raft.py --durable', PYTHON_RAFT, ['--durable', '--election-ms', '50']],
   ])('%s keeps a write across a kill', async (_name, program, args) => {
@@ -61,7 +62,7 @@ describe('assay run maelstrom --bin assay-raft-node', () => {
     return { ofRun: verdict, ...checks.find(({ checker }) => checker === 'raft-partial') };
   }
 
-  it('finds a mutant in the steps that the node writes', async () => {
+  inTurn(it)('finds a mutant in the steps that the node writes', async () => {
     const check = await checkOfTrace(
       '--mutant persist-ack-before-fsync',
       '--nodes 2 --nemesis none --time-limit 1s --recovery 200s',

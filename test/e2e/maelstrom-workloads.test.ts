@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 /** Runs a node of `test/nodes`. `check` judges the stored run again. */
 async function run(node: string, workload: string, flags: string) {
@@ -22,21 +23,21 @@ async function run(node: string, workload: string, flags: string) {
 
 const WRONG = '--nemesis none --time-limit 2 --args=--wrong';
 
-it('a node that lacks an element in the end is named, also by assay check', async () => {
+inTurn(it)('a node that lacks an element in the end is named, also by assay check', async () => {
   const { check, ...first } = await run('python/broadcast.py', 'broadcast:rest=0s', `${WRONG} --nodes 1`);
   for (const ended of [first, await check()]) {
     expect(ended).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('The final read on n0 is wrong') });
   }
 });
 
-it("assay check takes another isolation level than the workload's", async () => {
+inTurn(it)("assay check takes another isolation level than the workload's", async () => {
   const workload = 'txn-rw-register:isolation=read-committed';
   const { check } = await run('python/txn-rw-register.py', workload, '--nemesis none --time-limit 1 --nodes 1');
   expect((await check()).stdout).toMatch(/contradicts\s+read\s+committed/);
   expect((await check('--isolation', 'serializable')).stdout).toMatch(/contradicts\s+serializable/);
 });
 
-it('the first line names only the faults that a run gets', async () => {
+inTurn(it)('the first line names only the faults that a run gets', async () => {
   const { stderr } = await run('python/echo.py', 'echo', '--time-limit 0.2 --nodes 1');
   expect(stderr).toContain('workload echo, faults pause, seed');
 });

@@ -34,7 +34,7 @@ const CASES = [
 ] as const;
 
 describe('assay check with a small heap', () => {
-  it.each(CASES.slice(0, sized(1, undefined)))(
+  inTurn(it).each(CASES.slice(0, sized(1, undefined)))(
     'says unknown on %s, and names the limit and the way out',
     async (_, records) => {
       const folder = temporaryFolder();

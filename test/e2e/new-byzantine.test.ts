@@ -22,7 +22,7 @@ const services = (count: number) =>
   });
 
 describe('assay new system --byzantine', () => {
-  it.each([
+  inTurn(it).each([
     ['', 'run mine --nemesis byzantine'],
     [' --bin replica.mjs', 'run mine --backend sim --nemesis byzantine'],
     [' --compose compose.yaml', 'run mine --backend sim --nemesis byzantine'],

@@ -21,36 +21,40 @@ function night(project: StoreProject, seed: number, runs = 1) {
 }
 
 describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
-  it('follows a bug that comes, stays, is fixed and returns, and sees a second one of its rule beside it', async () => {
-    const project = new StoreProject(temporaryFolder());
-    const good = project.commit();
-    expect(await night(project, 1)).toEqual([0, 'Bugs: none.']);
+  inTurn(it)(
+    'follows a bug that comes, stays, is fixed and returns, and sees a second one of its rule beside it',
+    async () => {
+      const project = new StoreProject(temporaryFolder());
+      const good = project.commit();
+      expect(await night(project, 1)).toEqual([0, 'Bugs: none.']);
 
-    const bad = project.commit('UNSYNCED');
-    expect(await night(project, 2)).toEqual([1, 'Bugs: 1 new.']);
-    const name = project.news()[0]?.name;
-    expect(project.news()).toMatchObject([{ firstSeen: { commit: bad }, lastWithout: { commit: good } }]);
-    expect(project.read('results/latest/summary.md')).toMatch(/^## Bugs: 1 new\n.*loses power.*git bisect run/s);
-    expect(project.read('results/latest/junit.xml')).toMatch(new RegExp(`name="bug ${name}".*\\s+<failure`));
+      const bad = project.commit('UNSYNCED');
+      expect(await night(project, 2)).toEqual([1, 'Bugs: 1 new.']);
+      const name = project.news()[0]?.name;
+      expect(project.news()).toMatchObject([{ firstSeen: { commit: bad }, lastWithout: { commit: good } }]);
+      expect(project.read('results/latest/summary.md')).toMatch(/^## Bugs: 1 new\n.*loses power.*git bisect run/s);
+      expect(project.read('results/latest/junit.xml')).toMatch(new RegExp(`name="bug ${name}".*\\s+<failure`));
 
-    expect(await night(project, 3)).toEqual([1, 'Bugs: 1 open.']);
+      expect(await night(project, 3)).toEqual([1, 'Bugs: 1 open.']);
 
-    project.write(`bugs/${name}/reason.txt`, 'We sync from the next release on.');
-    project.commit();
-    expect(await night(project, 4)).toEqual([0, 'Bugs: 1 fixed.']);
+      project.write(`bugs/${name}/reason.txt`, 'We sync from the next release on.');
+      project.commit();
+      expect(await night(project, 4)).toEqual([0, 'Bugs: 1 fixed.']);
 
-    project.commit('UNSYNCED');
-    expect(await night(project, 5)).toEqual([1, 'Bugs: 1 returned.']);
+      project.commit('UNSYNCED');
+      expect(await night(project, 5)).toEqual([1, 'Bugs: 1 returned.']);
 
-    project.write(`bugs/${name}/reason.txt`, 'Syncs were too slow.');
-    project.commit('UNSYNCED', 'CARELESS');
-    expect(await night(project, 7, 4)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
-    expect(project.news().map(({ schedules }) => schedules[0]?.shows)).toMatchObject([
-      { rule: 'lost-write', needs: ['disk-error'] },
-      { rule: 'lost-write', needs: ['power'] },
-    ]);
-    expect(project.news()[1]?.name).toBe(name);
-  }, 900_000);
+      project.write(`bugs/${name}/reason.txt`, 'Syncs were too slow.');
+      project.commit('UNSYNCED', 'CARELESS');
+      expect(await night(project, 7, 4)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
+      expect(project.news().map(({ schedules }) => schedules[0]?.shows)).toMatchObject([
+        { rule: 'lost-write', needs: ['disk-error'] },
+        { rule: 'lost-write', needs: ['power'] },
+      ]);
+      expect(project.news()[1]?.name).toBe(name);
+    },
+    900_000,
+  );
 
   inTurn(it)('prints the command with which git finds the commit, and skips one that does not start', async () => {
     const project = new StoreProject(temporaryFolder());
@@ -128,7 +132,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
   });
 });
 
-it('a pipe gets no colours in CI, unless they are forced', async () => {
+inTurn(it)('a pipe gets no colours in CI, unless they are forced', async () => {
   const error = async (FORCE_COLOR: string) =>
     (await assay(temporaryFolder(), ['nothing'], { NO_COLOR: '', CI: '1', FORCE_COLOR })).stderr;
   expect(await error('')).toMatch(/^error:/);

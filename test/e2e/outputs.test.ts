@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay, sharedAssay } from '../support/quick-assay.js';
-import { restInTurn } from '../support/turns.js';
+import { inTurn } from '../support/turns.js';
 
 const RUN = 'run raft --nodes 1 --time-limit 1s --nemesis none --seed 1';
 const stored = sharedAssay(RUN.split(' '));
 
 // In a process of its own, which can be killed if it spins.
-restInTurn(it.skipIf(!existsSync('/proc/self'))).each([
+inTurn(it.skipIf(!existsSync('/proc/self'))).each([
   `${RUN} --results`,
   'hunt raft --runs 1 --results',
   'debug latest --at 0.5s --files',

@@ -48,7 +48,7 @@ function debugCommandsIn(stdout: string): string[][] {
 }
 
 describe('--bin, for an adapter without such an option', () => {
-  it('replaces the program, stays with the run, and is hidden from the adapter', async () => {
+  inTurn(it)('replaces the program, stays with the run, and is hidden from the adapter', async () => {
     // The server would answer only as many requests as an argument says.
     const { assay, latest } = project('', "command: ({ options }) => ['store', ...Object.keys(options).map(() => 0)]");
     const run = await assay('run', 'store', '--bin', 'forgets.cjs', ...SHORT);
@@ -84,7 +84,7 @@ describe('--bin, for an adapter without such an option', () => {
   });
 });
 
-it('the doctor keeps the steps in which a cluster stuck, and `debug` repeats them', async () => {
+inTurn(it)('the doctor keeps the steps in which a cluster stuck, and `debug` repeats them', async () => {
   const { assay } = project();
   const doctor = await assay('doctor', 'store', '--bin', 'sticks.cjs');
   expect(doctor).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('failed  restart') });
@@ -97,15 +97,18 @@ it('the doctor keeps the steps in which a cluster stuck, and `debug` repeats the
   expect((await assay(...command, '--at', 'step:1')).stderr).toContain('have no story');
 });
 
-it('two failures of a run get a `Debug:` line each, which stops there and takes a step of its story', async () => {
-  const { assay, latest } = project();
-  const commands = debugCommandsIn((await assay('run', 'store', '--bin', 'exits.cjs', ...SHORT)).stdout);
-  const findings = harmFirst(latest());
-  expect(findings.map(({ checker }) => checker).slice(0, 2)).toEqual(['linearizability', 'crashes']);
-  for (const [at, { anomaly }] of findings.slice(0, 2).entries()) {
-    const command = commands[at] ?? [];
-    expect((await assay(...command)).stdout.split('\n', 1)[0]).toContain(anomaly.title);
-    const { length } = anomaly.brief ?? anomaly.story;
-    expect((await assay(...command, '--at', 'step:99')).stderr).toContain(`Give a step from 1 to ${length}.`);
-  }
-});
+inTurn(it)(
+  'two failures of a run get a `Debug:` line each, which stops there and takes a step of its story',
+  async () => {
+    const { assay, latest } = project();
+    const commands = debugCommandsIn((await assay('run', 'store', '--bin', 'exits.cjs', ...SHORT)).stdout);
+    const findings = harmFirst(latest());
+    expect(findings.map(({ checker }) => checker).slice(0, 2)).toEqual(['linearizability', 'crashes']);
+    for (const [at, { anomaly }] of findings.slice(0, 2).entries()) {
+      const command = commands[at] ?? [];
+      expect((await assay(...command)).stdout.split('\n', 1)[0]).toContain(anomaly.title);
+      const { length } = anomaly.brief ?? anomaly.story;
+      expect((await assay(...command, '--at', 'step:99')).stderr).toContain(`Give a step from 1 to ${length}.`);
+    }
+  },
+);

@@ -44,7 +44,7 @@ inTurn(it)('the specification of `assay new spec` is explored, walked through, a
   expect(traced.stdout + traced.stderr).toContain('ignored fields of Send: state (t.ndjson, line 3');
 });
 
-it('a mistake in the file or its options is named, with exit code 254', async () => {
+inTurn(it)('a mistake in the file or its options is named, with exit code 254', async () => {
   const { write, spec, source } = await project();
   write('broken.ts', '\nexport default {a:');
   write('other.js', "import 'assay/spec';\nexport default {};");

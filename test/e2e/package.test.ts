@@ -45,51 +45,58 @@ describe('installing Assay', () => {
     expect(here.length).toBeLessThan(110);
   });
 
-  it('leads to a verdict on a first node with one command, and runs a known bug without its source', async () => {
-    const folder = temporaryFolder();
-    await install(folder);
-    for (const file of ['go/go.mod', 'go/main.go', 'javascript/main.mjs']) {
-      expect(existsSync(join(folder, 'node_modules/assay/src/cli/templates/nodes', file)), file).toBe(true);
-    }
-    const { tryIt } = JSON.parse(await shell(folder, 'node_modules/.bin/assay new node mine --json'));
-    const command =
-      tryIt.replace('npx --no ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
-    expect(await shell(folder, command)).toMatch(/^VALID /m);
+  inTurn(it)(
+    'leads to a verdict on a first node with one command, and runs a known bug without its source',
+    async () => {
+      const folder = temporaryFolder();
+      await install(folder);
+      for (const file of ['go/go.mod', 'go/main.go', 'javascript/main.mjs']) {
+        expect(existsSync(join(folder, 'node_modules/assay/src/cli/templates/nodes', file)), file).toBe(true);
+      }
+      const { tryIt } = JSON.parse(await shell(folder, 'node_modules/.bin/assay new node mine --json'));
+      const command =
+        tryIt.replace('npx --no ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
+      expect(await shell(folder, command)).toMatch(/^VALID /m);
 
-    const run = 'run raft --mutant persist-ack-before-fsync --nodes 3 --nemesis none --time-limit 1 --seed 1 --json';
-    const { stdout } = await execa('node_modules/.bin/assay', run.split(' '), { cwd: folder, reject: false });
-    const { id, verdict } = JSON.parse(stdout);
-    expect(verdict).toBe('invalid');
-    expect(readFileSync(join(folder, 'results', id, 'report.html'), 'utf8')).toMatch(/<ins>\+.*tookEffect/);
+      const run = 'run raft --mutant persist-ack-before-fsync --nodes 3 --nemesis none --time-limit 1 --seed 1 --json';
+      const { stdout } = await execa('node_modules/.bin/assay', run.split(' '), { cwd: folder, reject: false });
+      const { id, verdict } = JSON.parse(stdout);
+      expect(verdict).toBe('invalid');
+      expect(readFileSync(join(folder, 'results', id, 'report.html'), 'utf8')).toMatch(/<ins>\+.*tookEffect/);
 
-    const { exports, bin } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
-    const names = Object.keys(exports).filter((name) => !['./package.json', './vitest'].includes(name));
-    const imports = names.map((name) => `await import('assay${name.slice(1)}');`).join('');
-    await execa('node', ['--input-type=module', '--eval', imports], { cwd: folder });
-    const init = { src: 'c0', dest: 'n1', body: { type: 'init', msg_id: 1, node_id: 'n1', node_ids: ['n1'] } };
-    const node = await execa(`node_modules/assay/${bin['assay-raft-node']}`, {
-      cwd: folder,
-      input: `${JSON.stringify(init)}\n`,
-    });
-    expect(node.stdout).toContain('init_ok');
-  });
+      const { exports, bin } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
+      const names = Object.keys(exports).filter((name) => !['./package.json', './vitest'].includes(name));
+      const imports = names.map((name) => `await import('assay${name.slice(1)}');`).join('');
+      await execa('node', ['--input-type=module', '--eval', imports], { cwd: folder });
+      const init = { src: 'c0', dest: 'n1', body: { type: 'init', msg_id: 1, node_id: 'n1', node_ids: ['n1'] } };
+      const node = await execa(`node_modules/assay/${bin['assay-raft-node']}`, {
+        cwd: folder,
+        input: `${JSON.stringify(init)}\n`,
+      });
+      expect(node.stdout).toContain('init_ok');
+    },
+  );
 
-  it('keeps the paths that the manual has told users to copy, and the weaker models that they import', async () => {
-    const folder = temporaryFolder();
-    await install(folder);
-    const filesOf = (path: string) => readdirSync(join(folder, 'node_modules/assay', path), { recursive: true }).sort();
-    expect(filesOf('src/guests/go/example')).toEqual(expect.arrayContaining(['go.mod', 'cmd/server/main.go']));
-    for (const example of ['guests/go/example', 'guests/lock-step/examples']) {
-      expect(filesOf(`src/backends/sim/${example}`)).toEqual(filesOf(`src/${example}`));
-    }
-    const examples = ['paxos/paxos.ts', 'paxos/Paxos.tla', 'traced-raft.mjs'];
-    expect(filesOf('src/manual/examples')).toEqual(expect.arrayContaining(examples));
+  inTurn(it)(
+    'keeps the paths that the manual has told users to copy, and the weaker models that they import',
+    async () => {
+      const folder = temporaryFolder();
+      await install(folder);
+      const filesOf = (path: string) =>
+        readdirSync(join(folder, 'node_modules/assay', path), { recursive: true }).sort();
+      expect(filesOf('src/guests/go/example')).toEqual(expect.arrayContaining(['go.mod', 'cmd/server/main.go']));
+      for (const example of ['guests/go/example', 'guests/lock-step/examples']) {
+        expect(filesOf(`src/backends/sim/${example}`)).toEqual(filesOf(`src/${example}`));
+      }
+      const examples = ['paxos/paxos.ts', 'paxos/Paxos.tla', 'traced-raft.mjs'];
+      expect(filesOf('src/manual/examples')).toEqual(expect.arrayContaining(examples));
 
-    const script = `import { describeWeakerModels, weakerModels } from 'assay/linearizability-checker';
+      const script = `import { describeWeakerModels, weakerModels } from 'assay/linearizability-checker';
       console.log(typeof weakerModels, typeof describeWeakerModels);`;
-    const { stdout } = await execa('node', ['--input-type=module', '--eval', script], { cwd: folder });
-    expect(stdout).toBe('function function');
-  });
+      const { stdout } = await execa('node', ['--input-type=module', '--eval', script], { cwd: folder });
+      expect(stdout).toBe('function function');
+    },
+  );
 
   inTurn(it)('with npm adds the same files as the copy that tests use', async () => {
     expect((await packedFiles()).map(({ path }) => path).sort()).toEqual(listedFiles().sort());

@@ -32,8 +32,8 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
     expect(exitCode).toBe(1);
   }
 
-  it('a rejected promise', () => expectCrash(REJECTS));
-  it('a microtask', () => expectCrash("queueMicrotask(() => { throw new Error('boom'); });"));
+  inTurn(it)('a rejected promise', () => expectCrash(REJECTS));
+  inTurn(it)('a microtask', () => expectCrash("queueMicrotask(() => { throw new Error('boom'); });"));
   inTurn(it)('a real timer', () => expectCrash("setTimeout(() => { throw new Error('boom'); }, 0);"));
 
   nightly(it)('on a thread too, and it replays to the byte', async () => {
@@ -92,7 +92,7 @@ nightly(it)(
   },
 );
 
-it('what was given but not used is named', async () => {
+inTurn(it)('what was given but not used is named', async () => {
   const folder = temporaryFolder();
   const ran = await quickAssay(folder, ['run', 'raft', ...SHORT, '--nemesis', 'packet:kind=loss,delay=1s']);
   expect(ran.stderr).toContain('Not used: --nemesis none, because --nemesis packet:kind=loss,delay=1s follows it.');

@@ -58,7 +58,7 @@ inTurn(it)(
   },
 );
 
-it("the stored schedule shows liferaft's stale read", async () => {
+inTurn(it)("the stored schedule shows liferaft's stale read", async () => {
   const schedule = join(PACKAGE_ROOT, 'src/systems/libraries/liferaft/stale-read.json');
   const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['replay', schedule]);
   expect(stdout).toMatch(/read k5 = nothing/);
@@ -80,7 +80,7 @@ describe('a node that spins', () => {
         });`,
     });
 
-  it('makes the run unknown, with its stack and the way out', async () => {
+  inTurn(it)('makes the run unknown, with its stack and the way out', async () => {
     const { exitCode, stdout, stderr } = await quickAssay(nodeWith('served'), [
       'run',
       'maelstrom',

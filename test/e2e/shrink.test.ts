@@ -15,7 +15,7 @@ function replayed(content: string | Buffer) {
   return quickAssay(folder, ['replay', 'bug.json']);
 }
 
-it('a failed run shrinks to a story, a report and a file that repeats it anywhere', async () => {
+inTurn(it)('a failed run shrinks to a story, a report and a file that repeats it anywhere', async () => {
   const folder = temporaryFolder();
   await quickAssay(folder, 'run raft --nodes 3 --time-limit 2s --seed 1 --reads follower'.split(' '));
   const { stdout, exitCode } = await quickAssay(folder, ['shrink', 'latest', '--budget', '1s', '--json']);

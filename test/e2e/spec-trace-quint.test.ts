@@ -25,7 +25,7 @@ describe('assay spec trace --spec FILE.qnt', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('prints a refusal as JSON', async () => {
+  inTurn(it)('prints a refusal as JSON', async () => {
     const log = `${EXAMPLE}{"node": "b", "action": "learn", "args": ["b", "Abort"]}\n`;
     const { stdout, exitCode } = await check(
       log,

@@ -10,7 +10,7 @@ import { inTurn } from '../support/turns.js';
 
 const raftRun = sharedAssay('run raft --nodes 3 --time-limit 1s --seed 1 --nemesis none --reads follower'.split(' '));
 
-it.each(['--stacks', '--core'])('debug %s says what a reference protocol has instead', async (flag) => {
+inTurn(it).each(['--stacks', '--core'])('debug %s says what a reference protocol has instead', async (flag) => {
   expect(await quickAssay((await raftRun()).folder, ['debug', 'latest', flag])).toMatchObject({
     exitCode: 254,
     stderr: expect.stringMatching(/needs a Linux program, and these nodes are TypeScript.*\n.*--inspect/),

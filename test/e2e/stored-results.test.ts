@@ -30,7 +30,7 @@ function newest(results: string, name: string) {
 
 const sum = (runs: Record<string, number>) => Object.values(runs).reduce((all, each) => all + each);
 
-it('a replay says that a stored run had another architecture', async () => {
+inTurn(it)('a replay says that a stored run had another architecture', async () => {
   const folder = temporaryFolder();
   const record = JSON.parse(
     (await quickAssay(folder, 'run raft --time-limit 1s --rate 20 --seed 1 --json'.split(' '))).stdout,
@@ -50,7 +50,7 @@ it('a replay says that a stored run had another architecture', async () => {
   expect(await replayed({ platform, processor: 'another' }, 'other')).toContain(`differ from ${record.id}: ${change}`);
 });
 
-it('a replay names the corrections that a stored run or schedule did not have', async () => {
+inTurn(it)('a replay names the corrections that a stored run or schedule did not have', async () => {
   const folder = temporaryFolder();
   const run = [
     'run',
@@ -136,7 +136,7 @@ describe('what 0b95538 stored', () => {
     expect(await resumed('explore', 'exploration', 'exploration.json')).toEqual({ exitCode: 2, runs: 20 + 2 });
   });
 
-  it.each([
+  inTurn(it).each([
     ['an interrupted certification that is resumed', 'certify --resume latest --jobs 1'],
     ['two shards that are merged', 'merge shard-1 shard-2'],
   ])('has %s, with a certificate that fits the record', async (_, line) => {
@@ -155,7 +155,7 @@ describe('what 0b95538 stored', () => {
     expect(unchecked).toEqual([expect.stringContaining('The results of 44 runs are not next to')]);
   });
 
-  it('has a proof whose failure `prove-fix` finds again', async () => {
+  inTurn(it)('has a proof whose failure `prove-fix` finds again', async () => {
     const { exitCode, stdout } = await quickAssay(await stored(), ['prove-fix', PROOF, '--results', 'hunt-failed']);
     expect(stdout).toContain('The failure is still there: VoteOnce');
     expect(exitCode).toBe(1);

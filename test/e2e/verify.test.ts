@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 /** A folder whose `results` hold the campaign that commit 0b95538 wrote. */
 async function storedCampaign(): Promise<{ folder: string; campaign: string }> {
@@ -16,7 +17,7 @@ async function storedCampaign(): Promise<{ folder: string; campaign: string }> {
 }
 
 describe('a certificate of 0b95538', () => {
-  it('verifies, with its histories, and the result names the files that it does not cover', async () => {
+  inTurn(it)('verifies, with its histories, and the result names the files that it does not cover', async () => {
     const { folder } = await storedCampaign();
     const { exitCode, stdout } = await quickAssay(folder, ['verify', 'latest']);
     expect(stdout).toMatch(
@@ -65,7 +66,7 @@ const SYSTEMS = sized(['redis'], ['theirs', 'redis']);
 describe("a vendor's results", () => {
   const dist = (path: string) => JSON.stringify(join(PACKAGE_ROOT, 'dist/src', path));
 
-  it.each(SYSTEMS)('run the code of their system %s only if the user names it', async (name) => {
+  inTurn(it).each(SYSTEMS)('run the code of their system %s only if the user names it', async (name) => {
     const folder = temporaryFolder();
     const mark = join(folder, 'imported');
     for (const kind of ['systems', 'workloads']) mkdirSync(join(folder, kind));

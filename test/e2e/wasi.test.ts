@@ -29,7 +29,7 @@ async function runNode(module: string, flags: readonly string[], start: typeof q
 
 for (const language of ['go', 'rust', 'c'] as const) {
   const test = it.skipIf(LACKS[language]);
-  (language === 'go' ? test : inTurn(test))(
+  (language === 'c' ? test : inTurn(test))(
     `a node in ${language} keeps its file through crashes, and a seed gives the same events in every process`,
     async () => {
       const module = await compileWasi(language, NODES[language]);
@@ -61,12 +61,12 @@ inTurn(it.skipIf(LACKS.go))(
   },
 );
 
-it.skipIf(LACKS.c)('files, folders, clocks, pipes, bad pointers and sockets behave as POSIX says', async () => {
+inTurn(it.skipIf(LACKS.c))('files, folders, clocks, pipes, bad pointers and sockets behave as POSIX says', async () => {
   const { read } = await runNode(await compileWasi('c', 'calls.c'), BRIEFLY);
   expect(read('nodes/n0.log')).toBe('76 checks\n');
 });
 
-it.skipIf(LACKS.c)('a node that polls without a timeout does not count as spinning', async () => {
+inTurn(it.skipIf(LACKS.c))('a node that polls without a timeout does not count as spinning', async () => {
   const { record } = await runNode(await compileWasi('c', NODES.c), [...BRIEFLY, '--args', 'poll']);
   expect(record.verdict).toBe('valid');
 });
@@ -74,7 +74,7 @@ it.skipIf(LACKS.c)('a node that polls without a timeout does not count as spinni
 describe('a node that misbehaves', () => {
   type Case = readonly [Language, string, RegExp];
   const check = ([language, how, says]: Case) =>
-    it.skipIf(LACKS[language])(`in ${language} with "${how}" makes the run invalid and says why`, async () => {
+    inTurn(it.skipIf(LACKS[language]))(`in ${language} with "${how}" makes the run invalid and says why`, async () => {
       const { record, read } = await runNode(await compileWasi(language, NODES[language]), [...BRIEFLY, '--args', how]);
       expect(record.verdict).toBe('invalid');
       expect(read('history.ndjson.gz')).toMatch(says);

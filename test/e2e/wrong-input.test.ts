@@ -25,7 +25,7 @@ async function expectRefusal(command: string, ...flags: string[]) {
 }
 
 describe('if an option proves wrong only after the start', () => {
-  it('run exits with 254', () => expectRefusal('run'));
+  inTurn(it)('run exits with 254', () => expectRefusal('run'));
   inTurn(it)('hunt exits with 254', () => expectRefusal('hunt', '--runs', '20', '--jobs', sized('1', '2')));
   inTurn(it)('certify exits with 254', () => expectRefusal('certify', '--jobs', '2'));
 });

@@ -8,6 +8,7 @@ import { nodeIds } from '../../src/core/kernel/ids.js';
 import { judged } from '../support/broken-specifications.js';
 import { sized } from '../support/nightly.js';
 import { simulatedTrace } from '../support/simulated-trace.js';
+import { inTurn } from '../support/turns.js';
 
 /** For each defect of the specification, the mutant that has the same bug. */
 const MUTANTS: Partial<Record<Defect, string>> = {
@@ -52,7 +53,7 @@ describe("the defects of PBFT's specification", () => {
     expect([...Object.keys(MUTANTS), ...Object.keys(WITHOUT)].sort()).toEqual(Object.keys(DEFECTS).sort());
   });
 
-  it.for(Object.entries(MUTANTS).slice(0, sized(1, undefined)))(
+  inTurn(it).for(Object.entries(MUTANTS).slice(0, sized(1, undefined)))(
     '%s allows the step of %s that is refused without it',
     async ([defect, mutant]) => {
       const { kill } = PBFT_MUTANTS.find(({ name }) => name === mutant) as Mutant;

@@ -83,13 +83,16 @@ describe('a replaced node whose snapshot takes longer than the leader needs for 
 });
 
 describe('the reference Raft under the same faults', () => {
-  it.for(oneForEachHint(RAFT_MUTANTS).slice(0, sized(1, undefined)))('is valid where $name is not', async (mutant) => {
-    const record = await runHint(catalogue, 'raft', mutant, 1, 'correct');
-    expect({ seed: 1, violated: violated(record), error: record.error, effects: record.counts.bugEffects }).toEqual({
-      seed: 1,
-      violated: [],
-      error: undefined,
-      effects: undefined,
-    });
-  });
+  inTurn(it).for(oneForEachHint(RAFT_MUTANTS).slice(0, sized(1, undefined)))(
+    'is valid where $name is not',
+    async (mutant) => {
+      const record = await runHint(catalogue, 'raft', mutant, 1, 'correct');
+      expect({ seed: 1, violated: violated(record), error: record.error, effects: record.counts.bugEffects }).toEqual({
+        seed: 1,
+        violated: [],
+        error: undefined,
+        effects: undefined,
+      });
+    },
+  );
 });

@@ -7,6 +7,7 @@ import { witnessLines } from '../contract/witness/lines.js';
 import { witnessProgram } from '../contract/witness/systems.js';
 import { compiled, lineCluster, ownTemporaryFolder } from '../support/line-cluster.js';
 import { lacksCompiler } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const temporary = ownTemporaryFolder();
 const DAY_MS = 86_400_000;
@@ -41,7 +42,7 @@ describe.skipIf(await lacksCompiler()).concurrent("a jump of a process's wall cl
     context.expect(await daysAhead()).toBe(0);
   });
 
-  it('is reported by the program that reads its clock', async (context) => {
+  inTurn(it)('is reported by the program that reads its clock', async (context) => {
     const { cluster } = await lineCluster(context, 'while :; do date >/dev/null; sleep 0.02; done', { kinds });
     // Retry, because on a busy machine the program may not read its clock during one probe.
     while (!(await cluster.faults.inject(JUMP)).probe.detail.includes('it has read its wall clock'));

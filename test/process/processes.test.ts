@@ -6,6 +6,7 @@ import { tableOfPs } from '../../src/backends/process/tree/process-table.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { compiled, eventually, lineCluster, ownTemporaryFolder, stateOf } from '../support/line-cluster.js';
 import { lacksCompiler } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const hasCompiler = !(await lacksCompiler());
 const temporary = ownTemporaryFolder();
@@ -61,7 +62,7 @@ describe.concurrent('a node that is a process', () => {
     context.expect(await heard(2)).toEqual(order);
   });
 
-  it('restarts only when neither a kill nor a pause holds it', async (context) => {
+  inTurn(it)('restarts only when neither a kill nor a pause holds it', async (context) => {
     const { cluster, wires } = await lineCluster(context, 'exec cat');
     const faults = [];
     for (const fault of [KILL, KILL, PAUSE]) faults.push(await cluster.faults.inject(fault));
@@ -156,21 +157,24 @@ describe.runIf(process.platform === 'linux').concurrent('all descendants of a no
     context.expect(await paused.undo()).toEqual({ confirmed: true, detail: 'n1: 2 of 2 processes resumed' });
   });
 
-  it.for(['process', 'thread'])('end, paused or not, if the %s of the harness is killed', async (place, context) => {
-    const script = `${FAMILY.replace('exec cat', 'pwd; exec sleep 600')}`;
-    const args = ['--import', 'tsx', 'test/process/harness.mjs', place, script, String(FAMILY_SIZE + 1)];
-    const harness = execa(process.execPath, args, { reject: false });
-    context.onTestFinished(() => void harness.kill('SIGKILL'));
-    const report = await new Promise<Buffer>((resolve, reject) => {
-      harness.stdout.once('data', resolve);
-      void harness.then(({ stderr }) => reject(new Error(`The harness has ended: ${stderr}`)));
-    });
-    const lines = JSON.parse(report.toString()) as string[];
-    const [pids, folders] = [lines.filter(Number), lines.filter((line) => line.startsWith('/'))];
-    context.expect(new Set(pids.map(stateOf))).toEqual(new Set(['stopped', 'running']));
-    context.expect(folders.filter(existsSync)).toHaveLength(2);
-    if (place === 'process') harness.kill('SIGKILL');
-    else harness.stdin.write('end the thread\n');
-    await eventually(() => pids.every((pid) => stateOf(pid) === 'gone') && !folders.some(existsSync));
-  });
+  inTurn(it).for(['process', 'thread'])(
+    'end, paused or not, if the %s of the harness is killed',
+    async (place, context) => {
+      const script = `${FAMILY.replace('exec cat', 'pwd; exec sleep 600')}`;
+      const args = ['--import', 'tsx', 'test/process/harness.mjs', place, script, String(FAMILY_SIZE + 1)];
+      const harness = execa(process.execPath, args, { reject: false });
+      context.onTestFinished(() => void harness.kill('SIGKILL'));
+      const report = await new Promise<Buffer>((resolve, reject) => {
+        harness.stdout.once('data', resolve);
+        void harness.then(({ stderr }) => reject(new Error(`The harness has ended: ${stderr}`)));
+      });
+      const lines = JSON.parse(report.toString()) as string[];
+      const [pids, folders] = [lines.filter(Number), lines.filter((line) => line.startsWith('/'))];
+      context.expect(new Set(pids.map(stateOf))).toEqual(new Set(['stopped', 'running']));
+      context.expect(folders.filter(existsSync)).toHaveLength(2);
+      if (place === 'process') harness.kill('SIGKILL');
+      else harness.stdin.write('end the thread\n');
+      await eventually(() => pids.every((pid) => stateOf(pid) === 'gone') && !folders.some(existsSync));
+    },
+  );
 });

@@ -4,6 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { describe, it } from 'vitest';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { eventually, lineCluster, ownTemporaryFolder } from '../support/line-cluster.js';
+import { inTurn } from '../support/turns.js';
 
 const temporary = ownTemporaryFolder();
 const PAUSE = { kind: 'pause', nodes: ['n1'] } as const;
@@ -68,7 +69,7 @@ describe.concurrent("a node's streams", () => {
     context.expect(await finish()).toMatchObject({ verdict: 'unknown', facts: { 'under-way': 1 } });
   });
 
-  it('show a node that does not read, however little it was sent', async (context) => {
+  inTurn(it)('show a node that does not read, however little it was sent', async (context) => {
     const { wires, finish } = await lineCluster(context, 'exec sleep 600', { limits: { unreadUs: 100_000 } });
     wires.write('n1', 'one line');
     await wait(200);

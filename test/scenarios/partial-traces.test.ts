@@ -63,17 +63,20 @@ const LEVELS: Readonly<Record<Level, string>> = {
 };
 
 describe('partial traces of the reference Raft', () => {
-  it.for(sized(RUNS.slice(0, 1), RUNS))('are valid, even if parts are left out: $nemesis, seed $seed', async (run) => {
-    const trace = await simulatedTrace(run);
-    for (const [level, strip] of STRIPPED) {
-      const { verdict, anomalies } = judgePartial(strip(trace));
-      expect({ level, verdict, stories: anomalies.map(({ story }) => story) }).toEqual({
-        level,
-        verdict: 'valid',
-        stories: [],
-      });
-    }
-  });
+  inTurn(it).for(sized(RUNS.slice(0, 1), RUNS))(
+    'are valid, even if parts are left out: $nemesis, seed $seed',
+    async (run) => {
+      const trace = await simulatedTrace(run);
+      for (const [level, strip] of STRIPPED) {
+        const { verdict, anomalies } = judgePartial(strip(trace));
+        expect({ level, verdict, stories: anomalies.map(({ story }) => story) }).toEqual({
+          level,
+          verdict: 'valid',
+          stories: [],
+        });
+      }
+    },
+  );
 });
 
 describe('partial traces of known bugs', () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { TestProject } from 'vitest/node';
+import { buildSupervisor } from '../../src/guests/linux/build.js';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -27,6 +28,8 @@ const SOURCES = [
 export default async function setup(project: TestProject): Promise<() => void> {
   const isCurrent = existsSync(BUILT) && SOURCES.every((source) => newestMs(source) < statSync(BUILT).mtimeMs);
   if (!isCurrent) await execa('npm', ['run', 'build'], { stdio: ['ignore', 'ignore', 'inherit'] });
+  // Otherwise each worker would compile it at the same time. Tests that need it say why it cannot be built.
+  if (process.platform === 'linux') await buildSupervisor().catch(() => {});
   const shared = mkdtempSync(join(tmpdir(), 'assay-shared-'));
   project.provide('sharedFolder', shared);
   return () => rmSync(shared, { recursive: true, force: true });

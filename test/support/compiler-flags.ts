@@ -12,3 +12,10 @@ export const COMPILER_FLAGS: readonly string[] = IS_NIGHTLY
       '--no-turbo-loop-peeling',
       '--no-parallel-scavenge',
     ];
+
+/** Node flags for Vitest's workers, which live for hundreds of files: they collect garbage less often, and keep their bytecode. */
+export const HEAP_FLAGS: readonly string[] = [
+  '--min-semi-space-size=16',
+  '--no-flush-bytecode',
+  '--single-threaded-gc',
+];

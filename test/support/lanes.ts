@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 import {
   BaseSequencer,
   ForksPoolWorker,
@@ -13,6 +15,15 @@ import {
 
 /** How many files with containers run at a time. More would delay each other's nodes. */
 export const LANES = 2;
+
+/**
+ * The number of workers for all projects. Each worker loads and compiles all hot code again, so there are no more than keep
+ * the cores busy. With a Docker engine, the lanes mostly wait, and together use about one core.
+ */
+export function workers(): number {
+  const hasEngine = spawnSync('docker', ['version'], { timeout: 10_000 }).status === 0;
+  return hasEngine ? Math.max(1, availableParallelism() - 1) + LANES : availableParallelism();
+}
 
 /** The files that no lane has begun. */
 let waiting: TestSpecification[] = [];

@@ -11,9 +11,12 @@ export function beginFile({ hasChanged }: { readonly hasChanged: boolean }): voi
 
 type Define = (title: string, ...rest: never[]) => void;
 
-interface Definer extends Define {
-  readonly skip: Define & { each(cases: readonly never[]): Define };
-  each(cases: readonly never[]): Define;
+/** Vitest's two ways to define a test for each case. */
+type Table = 'each' | 'for';
+type Tables = Record<Table, (cases: readonly never[]) => Define>;
+
+interface Definer extends Define, Tables {
+  readonly skip: Define & Tables;
 }
 
 /**
@@ -23,26 +26,28 @@ interface Definer extends Define {
 export function inTurn<Given extends Definer>(define: Given, now = turnOfFile): Given {
   const at = (turn: number) => (now === 'all' || now === String(turn) ? define : define.skip);
   const one: Define = (title, ...rest) => at(turnOf(title))(`${title} [turn ${turnOf(title)}]`, ...rest);
-  const each =
+  const table =
+    (method: Table) =>
     (cases: readonly never[]): Define =>
     (title, ...rest) => {
       for (const [index, given] of cases.entries()) {
         const turn = (turnOf(title) + index) % TURNS;
-        at(turn).each([given])(`${title} [turn ${turn}]`, ...rest);
+        at(turn)[method]([given])(`${title} [turn ${turn}]`, ...rest);
       }
     };
-  return Object.assign(one, { each }) as unknown as Given;
+  return Object.assign(one, { each: table('each'), for: table('for') }) as unknown as Given;
 }
 
 /** For variants of one test: `restInTurn(it).each(cases)` runs the first `always` cases at every commit, and the rest in turn. */
-export function restInTurn<Given extends Definer>(define: Given, always = 1, now = turnOfFile): Pick<Given, 'each'> {
-  const each =
+export function restInTurn<Given extends Definer>(define: Given, always = 1, now = turnOfFile): Pick<Given, Table> {
+  const table =
+    (method: Table) =>
     (cases: readonly never[]): Define =>
     (...given) => {
-      define.each(cases.slice(0, always))(...given);
-      inTurn(define, now).each(cases.slice(always))(...given);
+      define[method](cases.slice(0, always))(...given);
+      inTurn(define, now)[method](cases.slice(always))(...given);
     };
-  return { each } as Pick<Given, 'each'>;
+  return { each: table('each'), for: table('for') } as Pick<Given, Table>;
 }
 
 function turnOf(title: string): number {

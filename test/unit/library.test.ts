@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { check, ResultsStore, run } from '../../src/index.js';
+import { inTurn } from '../support/turns.js';
 
-it('the library runs a cluster, and checks its recorded history with the same verdict', async () => {
+inTurn(it)('the library runs a cluster, and checks its recorded history with the same verdict', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'assay-library-'));
   try {
     const store = new ResultsStore(folder);

@@ -181,7 +181,7 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
     expectContract({ workload: name, rate: sized(35, 70) }, splitBrain),
   );
 
-  it.each([...catalogue.workloads.values()].filter((each) => !offered.includes(each)))(
+  restInTurn(it).each([...catalogue.workloads.values()].filter((each) => !offered.includes(each)))(
     'that of the workload $name, on a server in memory',
     (workload) => {
       const bug = Object.values(PLANTED_BUGS).find((each) => each.workload === workload.name);
@@ -194,7 +194,7 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
     },
   );
 
-  it('those of traces', () => expectContract({}, splitBrain, ['raft-safety', 'raft-steps']));
+  inTurn(it)('those of traces', () => expectContract({}, splitBrain, ['raft-safety', 'raft-steps']));
 
   it.each([
     { system: 'parallel-raft', names: ['parallel-raft-safety', 'parallel-raft-steps'] },

@@ -12,6 +12,7 @@ import { simBackend } from '../../../src/guests/sim-backend.js';
 import { EXAMPLES } from '../../contract/examples.js';
 import { expectPromisesKept, startWitnesses } from '../../contract/promises.js';
 import { hostedWitness } from '../../contract/witness/systems.js';
+import { restInTurn } from '../../support/turns.js';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -60,7 +61,7 @@ describe('the evidence of a run notices', () => {
     return run({ ...cluster, nemeses, timeLimitMs: 5000, recoveryMs: 8000, rate: 20, seed: 1 });
   }
 
-  it.each<[string, string, Mutation, RegExp]>([
+  restInTurn(it).each<[string, string, Mutation, RegExp]>([
     [
       'a partition that cuts nothing',
       'partition:shape=isolate-leader',

@@ -27,7 +27,7 @@ describe("twins of the primary, in PBFT as a stranger's server", () => {
     return { ...record, hits: events.flatMap((event) => (event.kind === 'fault' ? (event.probe.hits ?? []) : [])) };
   }
 
-  it('split a cluster whose quorum is a majority, and the story names the twin', async () => {
+  inTurn(it)('split a cluster whose quorum is a majority, and the story names the twin', async () => {
     const { verdict, story = [] } = await play({ mutant: 'pbft-simple-majority-quorum' });
     expect(verdict).toBe('invalid');
     expect(story.join(' ')).toContain('n1 tells n4 and n5 one thing, and n1′ tells n2 and n3 another');

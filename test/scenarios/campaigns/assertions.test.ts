@@ -13,11 +13,12 @@ import { withAsserting } from '../../support/asserting-system.js';
 import { imaginaryPool, performHunted, withImaginaryServers } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const RAFT = { system: 'raft', systemOptions: {}, seed: 1 };
 
 describe("a campaign's list of assertions", () => {
-  it('has what a run declares and reaches, sums it over a resumed hunt, and names the gaps', async () => {
+  inTurn(it)('has what a run declares and reaches, sums it over a resumed hunt, and names the gaps', async () => {
     const catalogue = withAsserting({
       AT_START: `report('Always', false, 'deep', {}, false); report('Unreachable', false, 'fine', {}, false);`,
       AT_WRITE: `report('Sometimes', value > 1, 'second write'); report('Sometimes', false, 'huge');`,
@@ -61,7 +62,7 @@ describe('a hunt by episodes', () => {
     ]);
   });
 
-  it('plays that episode again and again in later runs', async () => {
+  inTurn(it)('plays that episode again and again in later runs', async () => {
     vi.stubEnv('TMPDIR', temporaryFolder());
     const runs: RunOptions[] = [];
     const more = (_: number, { number, options }: RunRequest) => {

@@ -67,7 +67,7 @@ describe('with slow guests', () => {
       certify({ ...SMALL, ...GUESTS, variedRuns: 3 }, environment),
   };
 
-  it.each(Object.entries(CAMPAIGNS))(
+  inTurn(it).each(Object.entries(CAMPAIGNS))(
     '%s ends within its budget, of which measuring would take all',
     async (_, start) => {
       const titles = new Set<string>();
@@ -121,7 +121,7 @@ inTurn(it)('a run of a certification that the budget cuts off counts as left out
   expect((await resumeCampaign(folder, await smallEnvironment())).record.verdict).toBe('valid');
 });
 
-it('a hunt tells of a violation before it repeats the run, and shrinks only within its budget', async () => {
+inTurn(it)('a hunt tells of a violation before it repeats the run, and shrinks only within its budget', async () => {
   const clusters: number[] = [];
   const { clock, environment } = await slowNodes(40, {
     shrinks: true,

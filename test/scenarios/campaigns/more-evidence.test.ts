@@ -5,9 +5,12 @@ import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { inTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
+
+ignoreMachineLoad();
 
 const calibration = { startMs: 0, restartMs: 0, electionMs: 1400, answerMs: 10 };
 const HOUR_MS = 3_600_000;
@@ -28,7 +31,7 @@ async function certified(backend: Backend, more: readonly Nemesis[] = [], system
 }
 
 describe('a campaign in real time', () => {
-  it('repeats a run that tested too little, and names it', async () => {
+  inTurn(it)('repeats a run that tested too little, and names it', async () => {
     const { record, environment } = await certified(unreliable((run) => run === 1));
     expect(record).toMatchObject({
       verdict: 'valid',
@@ -39,17 +42,17 @@ describe('a campaign in real time', () => {
     await expect(resumeCampaign(record.id, environment)).rejects.toThrow('is complete');
   });
 
-  it('gives up after two repetitions', async () => {
+  inTurn(it)('gives up after two repetitions', async () => {
     const { record } = await certified(unreliable((run) => run >= 3));
     expect(record).toMatchObject({ verdict: 'unknown', replaced: { length: 2 } });
   });
 
-  it('keeps a run in which a node did not come back', async () => {
+  inTurn(it)('keeps a run in which a node did not come back', async () => {
     const { record } = await certified(unreliable((run) => run === 1, 'undo'));
     expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
   });
 
-  it('repeats nothing after a violation', async () => {
+  inTurn(it)('repeats nothing after a violation', async () => {
     const { record } = await certified(
       unreliable(() => true),
       [],
@@ -58,7 +61,7 @@ describe('a campaign in real time', () => {
     expect([record.verdict, record.replaced]).toEqual(['invalid', undefined]);
   });
 
-  it('adds a run for a kind of fault that never got its turn', async () => {
+  inTurn(it)('adds a run for a kind of fault that never got its turn', async () => {
     const next: Nemesis['next'] = (context) => {
       const kind =
         context.options.kind === 'any' ? ['delay', 'loss', 'reorder'][context.round % 3] : context.options.kind;

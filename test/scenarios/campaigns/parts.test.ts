@@ -52,7 +52,7 @@ describe('a campaign in parts', () => {
     await expect(mergeShards([...shards, copy], store)).rejects.toThrow(/shard 2 appears twice/);
   });
 
-  it('of an earlier version continues without varied runs', async () => {
+  inTurn(it)('of an earlier version continues without varied runs', async () => {
     const stopped = await certify(
       SMALL,
       await smallEnvironment({ signal: AbortSignal.abort(), shard: { index: 1, of: 4 } }),
@@ -65,7 +65,7 @@ describe('a campaign in parts', () => {
     expect(record).toMatchObject({ finished: true, progress: { done: 1, of: 1 } });
   });
 
-  it('is unknown if the budget leaves out a combination, and says which', async () => {
+  inTurn(it)('is unknown if the budget leaves out a combination, and says which', async () => {
     let runs = 0;
     const environment = await smallEnvironment({ budgetMs: 60_000, nowMs: () => 60_000 * runs, onRun: () => runs++ });
     const { record } = await certify(SMALL, environment);

@@ -5,46 +5,56 @@ import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { sized } from '../../support/nightly.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 import { inTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
-it('a fix is proved by clean runs with new seeds, and refuted by the failure', async () => {
-  const environment = await smallEnvironment();
-  const { store } = environment;
-  const options = runOptions({
-    system: 'raft',
-    systemOptions: { reads: 'follower' },
-    nodes: 3,
-    nemeses: [{ name: 'kill', options: {} }],
-    timeLimitMs: 10_000,
-    ...sized({ rate: 50 }, {}),
-  });
-  const broken = await executeRun(options, { ...environment, onProgress: () => {} });
-  expect(broken.verdict).toBe('invalid');
-  const failure = await findFailure(store, broken.id);
-  expect(failure).toMatchObject({ causes: ['stale-read'], seen: undefined });
+ignoreMachineLoad();
 
-  const still = await proveFix(planProof(failure, { seed: 1 }), environment);
-  expect(still.record).toMatchObject({ verdict: 'invalid', finished: true });
-  expect(still.record.runs).toHaveLength(1);
-  expect(still.record.evidence?.summary).toMatch(/^The failure is still there: stale-read\./);
+inTurn(it)(
+  'a fix is proved by clean runs with new seeds, and refuted by the failure',
+  async () => {
+    const environment = await smallEnvironment();
+    const { store } = environment;
+    const options = runOptions({
+      system: 'raft',
+      systemOptions: { reads: 'follower' },
+      nodes: 3,
+      nemeses: [{ name: 'kill', options: {} }],
+      timeLimitMs: 10_000,
+      ...sized({ rate: 50 }, {}),
+    });
+    const broken = await executeRun(options, { ...environment, onProgress: () => {} });
+    expect(broken.verdict).toBe('invalid');
+    const failure = await findFailure(store, broken.id);
+    expect(failure).toMatchObject({ causes: ['stale-read'], seen: undefined });
 
-  // Running the proof before the fix measures the failure rate, so that no rate has to be assumed later.
-  const measured = await proveFix(planProof(failure, { seed: 1, runs: 3 }), environment);
-  expect(measured.record.runs).toHaveLength(4);
-  expect(measured.record.command).toBe(`npx --no assay prove-fix ${broken.id} --runs 3 --seed 1`);
-  const known = await findFailure(store, measured.record.id);
-  expect(known.seen).toEqual({ failed: 3, runs: 3 });
+    const still = await proveFix(planProof(failure, { seed: 1 }), environment);
+    expect(still.record).toMatchObject({ verdict: 'invalid', finished: true });
+    expect(still.record.runs).toHaveLength(1);
+    expect(still.record.evidence?.summary).toMatch(/^The failure is still there: stale-read\./);
 
-  // The fix: the leader answers reads.
-  const fix = (runs: typeof failure.failed) => runs.map((run) => ({ ...run, systemOptions: {} }));
-  const fixed = { ...known, failed: fix(known.failed), population: fix(known.population) };
-  const proof = await proveFix(planProof(fixed, { seed: 2 }), environment);
-  expect(proof.record.evidence).toMatchObject({ verdict: 'valid', summary: expect.stringMatching(/confidence of 99/) });
-  expect(proof.record.verdict).toBe('valid');
-}, 300_000);
+    // Running the proof before the fix measures the failure rate, so that no rate has to be assumed later.
+    const measured = await proveFix(planProof(failure, { seed: 1, runs: 3 }), environment);
+    expect(measured.record.runs).toHaveLength(4);
+    expect(measured.record.command).toBe(`npx --no assay prove-fix ${broken.id} --runs 3 --seed 1`);
+    const known = await findFailure(store, measured.record.id);
+    expect(known.seen).toEqual({ failed: 3, runs: 3 });
+
+    // The fix: the leader answers reads.
+    const fix = (runs: typeof failure.failed) => runs.map((run) => ({ ...run, systemOptions: {} }));
+    const fixed = { ...known, failed: fix(known.failed), population: fix(known.population) };
+    const proof = await proveFix(planProof(fixed, { seed: 2 }), environment);
+    expect(proof.record.evidence).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringMatching(/confidence of 99/),
+    });
+    expect(proof.record.verdict).toBe('valid');
+  },
+  300_000,
+);
 
 inTurn(it)(
   'a run with episodes is proved through its schedule, also as a part of a certification or a hunt',
@@ -102,7 +112,7 @@ inTurn(it)('a run that tested too little is replaced by another one', async () =
   expect(record.verdict).toBe('valid');
 });
 
-it('a run in which a node did not come back leaves the proof open', async () => {
+inTurn(it)('a run in which a node did not come back leaves the proof open', async () => {
   const small = await smallEnvironment();
   const backends = new Map([['real', unreliable((run) => run === 2, 'undo')]]);
   const nemeses = [{ name: 'kill', options: {} }];

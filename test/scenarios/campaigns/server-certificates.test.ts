@@ -20,6 +20,7 @@ import { planRun } from '../../../src/run/plan/plan-run.js';
 import { type Ending, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = withImaginaryServers(await loadCatalogue('.'));
 
@@ -90,7 +91,7 @@ describe('a certification of a server in the simulator', () => {
     expect(wide.requests.map(({ options }) => options)).toEqual(requests.map(({ options }) => options));
   });
 
-  it('meets each classic, kind of fault and workload before it repeats any', async () => {
+  inTurn(it)('meets each classic, kind of fault and workload before it repeats any', async () => {
     const { record, requests } = await certified({}, { onlyWorkload: undefined, variedRuns: undefined });
     expect(record.plan?.needs?.episodes).toBe(EPISODE_NEEDS.quick.episodes);
     const titles = requests.map(({ title }) => title);
@@ -115,7 +116,7 @@ describe('a certification of a server in the simulator', () => {
     expect(['unreadable', 'jump', 'duplicate'].filter(waits)).toEqual(['unreadable']);
   });
 
-  it('counts no inconclusive run as evidence, and plays its classics again', async () => {
+  inTurn(it)('counts no inconclusive run as evidence, and plays its classics again', async () => {
     const { record } = await certified({ decide: ({ number }) => (number === 2 ? 'thin-evidence' : 'valid') });
     expect(record.verdict).toBe('valid');
     expect(episodesOf(record)).toBeGreaterThanOrEqual(40);
@@ -125,12 +126,12 @@ describe('a certification of a server in the simulator', () => {
     expect(again).toContain('stall');
   });
 
-  it('is unknown if a node did not come back, however much the other runs showed', async () => {
+  inTurn(it)('is unknown if a node did not come back, however much the other runs showed', async () => {
     const { record } = await certified({ decide: ({ number }) => (number === 3 ? 'node-not-back' : 'valid') });
     expect(record.verdict).toBe('unknown');
   });
 
-  it('is unknown if no client was served under one kind of fault, and names it', async () => {
+  inTurn(it)('is unknown if no client was served under one kind of fault, and names it', async () => {
     const { record } = await certified({ starves: 'loss' });
     expect(record.verdict).toBe('unknown');
     expect(record.evidence?.summary).toMatch(/still lack .*\(loss\)/);
@@ -145,7 +146,7 @@ describe('a certification of a server in the simulator', () => {
     expect(requests.length).toBeLessThan(12);
   });
 
-  it('says what it lacks when its budget has run out, and gathers just that when it is resumed', async () => {
+  inTurn(it)('says what it lacks when its budget has run out, and gathers just that when it is resumed', async () => {
     let nowMs = 0;
     const decide = (): Ending => {
       nowMs += 1000;
@@ -170,26 +171,33 @@ describe('a certification of a server in the simulator', () => {
     await expect(resumeCampaign(record.id, environment)).rejects.toThrow('is complete');
   });
 
-  it('repeats a run in which a node spun when it is resumed, although other runs have given the episodes', async () => {
-    const title = 'run 3 of episodes (sim)';
-    const spun = { verdict: 'unknown', stoppedBy: 'harness', doubt: { reason: 'spun', summary: 'n1 spins.' } } as const;
-    const first = await certified({ change: (request) => request.title === title && spun });
-    const { options } = first.requests.find((request) => request.title === title) as RunRequest;
-    const { store } = first.environment;
-    // An imagined run has no folder.
-    const stored = { options, checks: [], counts: { faults: {} }, facts: {} } as unknown as RunRecord;
-    const reading = vi.spyOn(RunFolder.prototype, 'readRecord').mockResolvedValue(stored);
-    onTestFinished(() => reading.mockRestore());
-    const verdictIf = async (ending: Partial<RunSummary>) => {
-      const { requests, environment } = await imagining({ store, change: () => ending });
-      const { record } = await resumeCampaign(first.folder, environment);
-      expect(requests.filter(({ keeps }) => keeps === 'always')).toMatchObject([{ title, options }]);
-      return record.verdict;
-    };
-    expect(await verdictIf(spun)).toBe('unknown');
-    await verdictIf({ verdict: 'unknown', stoppedBy: 'user' });
-    expect(await verdictIf({})).toBe('valid');
-  });
+  inTurn(it)(
+    'repeats a run in which a node spun when it is resumed, although other runs have given the episodes',
+    async () => {
+      const title = 'run 3 of episodes (sim)';
+      const spun = {
+        verdict: 'unknown',
+        stoppedBy: 'harness',
+        doubt: { reason: 'spun', summary: 'n1 spins.' },
+      } as const;
+      const first = await certified({ change: (request) => request.title === title && spun });
+      const { options } = first.requests.find((request) => request.title === title) as RunRequest;
+      const { store } = first.environment;
+      // An imagined run has no folder.
+      const stored = { options, checks: [], counts: { faults: {} }, facts: {} } as unknown as RunRecord;
+      const reading = vi.spyOn(RunFolder.prototype, 'readRecord').mockResolvedValue(stored);
+      onTestFinished(() => reading.mockRestore());
+      const verdictIf = async (ending: Partial<RunSummary>) => {
+        const { requests, environment } = await imagining({ store, change: () => ending });
+        const { record } = await resumeCampaign(first.folder, environment);
+        expect(requests.filter(({ keeps }) => keeps === 'always')).toMatchObject([{ title, options }]);
+        return record.verdict;
+      };
+      expect(await verdictIf(spun)).toBe('unknown');
+      await verdictIf({ verdict: 'unknown', stoppedBy: 'user' });
+      expect(await verdictIf({})).toBe('valid');
+    },
+  );
 
   it('names a classic that found no moment for its fault, also after it is resumed', async () => {
     const first = await certified({ idles: 'stall', starves: 'loss' }, { variedRuns: 0 });

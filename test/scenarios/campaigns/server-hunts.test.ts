@@ -65,8 +65,9 @@ describe('a hunt of a server in the simulator', () => {
   // An empty cache.
   beforeEach(() => void vi.stubEnv('TMPDIR', temporaryFolder()));
 
-  it('measures in its first run, remembers the pace, and makes the same runs with it', () =>
-    expectRememberedPace(IMAGINARY));
+  inTurn(it)('measures in its first run, remembers the pace, and makes the same runs with it', () =>
+    expectRememberedPace(IMAGINARY),
+  );
 
   /** The numbers of the runs that restart a node. Each of them has a crash. */
   async function runsWithRestarts(more: Partial<CampaignEnvironment>): Promise<number[]> {
@@ -89,11 +90,14 @@ describe('a hunt of a server in the simulator', () => {
     return numbers;
   }
 
-  it('keeps the trigger of a known failure in the runs of the classics, and then in every second run', async () => {
-    const failures = [{ ...CRASH, with: ['restart' as const], reason: 'old' }];
-    const numbers = await runsWithRestarts({ runs: 6, known: { file: 'known.json', failures } });
-    expect(numbers).toEqual([1, 2, 4, 6]);
-  });
+  inTurn(it)(
+    'keeps the trigger of a known failure in the runs of the classics, and then in every second run',
+    async () => {
+      const failures = [{ ...CRASH, with: ['restart' as const], reason: 'old' }];
+      const numbers = await runsWithRestarts({ runs: 6, known: { file: 'known.json', failures } });
+      expect(numbers).toEqual([1, 2, 4, 6]);
+    },
+  );
 
   inTurn(it)('does the same once three runs have shown what triggers a failure', async () => {
     const numbers = await runsWithRestarts({ runs: 15 });

@@ -15,9 +15,12 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { type FaultSpan, spansOf } from '../../support/fault-spans.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { inTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
+
+ignoreMachineLoad();
 
 const all = await loadCatalogue('.');
 const SERVERS: CertifyOptions = { ...SMALL, backends: ['real'], rate: 40, nodeClients: 2, drawnLoad: ['recoveryMs'] };
@@ -59,7 +62,7 @@ describe('a certification of servers', () => {
     expect(planned.slice(0, first.stored.length).map(({ options }) => options)).toEqual(first.stored);
   });
 
-  it('keeps its figures when it is resumed, and a given figure outranks the measured one', async () => {
+  inTurn(it)('keeps its figures when it is resumed, and a given figure outranks the measured one', async () => {
     const stop = new AbortController();
     const { environment } = await environmentWith({ onCounted: () => stop.abort() });
     const stopped = await certify(
@@ -76,7 +79,7 @@ describe('a certification of servers', () => {
     expect(record.leftOut[0]).toContain('restarts are slow');
   });
 
-  it('merges from shards that have measured different figures', async () => {
+  inTurn(it)('merges from shards that have measured different figures', async () => {
     const folders: string[] = [];
     const electionsMs = new Set<number | undefined>();
     for (const index of [1, 2]) {
@@ -93,7 +96,7 @@ describe('a certification of servers', () => {
     expect(record).toMatchObject({ verdict: 'valid', progress: { done: 4, of: 4 } });
   });
 
-  it('makes no other run if the server does not start, and measures when it is resumed', async () => {
+  inTurn(it)('makes no other run if the server does not start, and measures when it is resumed', async () => {
     const real = unreliable(() => false);
     const limitsMs: (number | undefined)[] = [];
     const start: Backend['start'] = (options) =>
@@ -109,60 +112,63 @@ describe('a certification of servers', () => {
     expect(limitsMs.slice(0, 3)).toEqual([180_000, 180_000, 60_000]);
   });
 
-  it('lets every kind of fault meet every other on one node: at the same time, or one right after the other', async () => {
-    const catalogue = { ...all, backends: new Map([['real', unreliable(() => false)]]) };
-    const { steps, faults } = await planCampaign(
-      { ...SERVERS, onlyWorkload: { name: 'register', options: {} } },
-      catalogue,
-    );
-    const meetings = steps.find(({ title }) => title.includes('meets'))?.paced?.optionsFor({ electionMs: 700 });
-    const events: RunEvent[] = [];
-    const { verdict } = await executeRun(meetings as RunOptions, {
-      catalogue,
-      signal: new AbortController().signal,
-      onProgress: () => {},
-      onEvent: (event) => events.push(event),
-    });
-    const spans = spansOf(events);
-    const meet = (one: FaultSpan, other: FaultSpan) =>
-      one.beganUs < other.untilUs + 50_000 &&
-      other.beganUs < one.untilUs + 50_000 &&
-      new Set([...one.nodes, ...other.nodes]).size <= 1;
-    const met = new Set(
-      spans.flatMap((one) => spans.filter((other) => meet(one, other)).map(({ kind }) => `${one.kind} ${kind}`)),
-    );
-    const kinds = faults[0]?.kinds ?? [];
-    // Leave out cuts and slow disks here: the classic sequences combine them with the faults that take a node down.
-    const others = kinds.filter((kind) => kind !== 'cut' && kind !== 'disk-slow');
-    expect(others.length).toBeGreaterThan(11);
-    expect(others.flatMap((one) => others.map((other) => `${one} ${other}`)).filter((pair) => !met.has(pair))).toEqual(
-      [],
-    );
-    const hitsLeader = spans
-      .filter(({ kind }) => hasTrait(kind, 'takes-away'))
-      .map(({ nodes: [node], beganUs }) => {
-        const latest = events.findLast(
-          (each) => each.kind === 'status' && each.node === node && each.timeUs <= beganUs,
-        );
-        return latest?.kind === 'status' && latest.status.role === 'leader' ? 'L' : '-';
+  inTurn(it)(
+    'lets every kind of fault meet every other on one node: at the same time, or one right after the other',
+    async () => {
+      const catalogue = { ...all, backends: new Map([['real', unreliable(() => false)]]) };
+      const { steps, faults } = await planCampaign(
+        { ...SERVERS, onlyWorkload: { name: 'register', options: {} } },
+        catalogue,
+      );
+      const meetings = steps.find(({ title }) => title.includes('meets'))?.paced?.optionsFor({ electionMs: 700 });
+      const events: RunEvent[] = [];
+      const { verdict } = await executeRun(meetings as RunOptions, {
+        catalogue,
+        signal: new AbortController().signal,
+        onProgress: () => {},
+        onEvent: (event) => events.push(event),
       });
-    expect(hitsLeader.join('')).toMatch(/^(L-{0,3})+$/);
-    expect(verdict).toBe('valid');
+      const spans = spansOf(events);
+      const meet = (one: FaultSpan, other: FaultSpan) =>
+        one.beganUs < other.untilUs + 50_000 &&
+        other.beganUs < one.untilUs + 50_000 &&
+        new Set([...one.nodes, ...other.nodes]).size <= 1;
+      const met = new Set(
+        spans.flatMap((one) => spans.filter((other) => meet(one, other)).map(({ kind }) => `${one.kind} ${kind}`)),
+      );
+      const kinds = faults[0]?.kinds ?? [];
+      // Leave out cuts and slow disks here: the classic sequences combine them with the faults that take a node down.
+      const others = kinds.filter((kind) => kind !== 'cut' && kind !== 'disk-slow');
+      expect(others.length).toBeGreaterThan(11);
+      expect(
+        others.flatMap((one) => others.map((other) => `${one} ${other}`)).filter((pair) => !met.has(pair)),
+      ).toEqual([]);
+      const hitsLeader = spans
+        .filter(({ kind }) => hasTrait(kind, 'takes-away'))
+        .map(({ nodes: [node], beganUs }) => {
+          const latest = events.findLast(
+            (each) => each.kind === 'status' && each.node === node && each.timeUs <= beganUs,
+          );
+          return latest?.kind === 'status' && latest.status.role === 'leader' ? 'L' : '-';
+        });
+      expect(hitsLeader.join('')).toMatch(/^(L-{0,3})+$/);
+      expect(verdict).toBe('valid');
 
-    const classic = steps[1]?.options.nemeses
-      .map(({ name, options }) => `${name}:${options.kind ?? options.target ?? ''}`)
-      .join(' ');
-    for (const first of [
-      'pause:leader',
-      'kill:leader',
-      'power:leader',
-      'disk:full',
-      'disk:unreadable',
-      'disk:bit-flip',
-      'membership:',
-    ]) {
-      expect(classic).toContain(`${first === 'pause:leader' ? '' : 'disk:slow '}${first} partition:`);
-    }
-    expect(classic).toContain('partition: partition: partition: kill:one kill:majority power:all');
-  });
+      const classic = steps[1]?.options.nemeses
+        .map(({ name, options }) => `${name}:${options.kind ?? options.target ?? ''}`)
+        .join(' ');
+      for (const first of [
+        'pause:leader',
+        'kill:leader',
+        'power:leader',
+        'disk:full',
+        'disk:unreadable',
+        'disk:bit-flip',
+        'membership:',
+      ]) {
+        expect(classic).toContain(`${first === 'pause:leader' ? '' : 'disk:slow '}${first} partition:`);
+      }
+      expect(classic).toContain('partition: partition: partition: kill:one kill:majority power:all');
+    },
+  );
 });

@@ -17,7 +17,7 @@ async function certified(queueing: Queueing) {
   return (await certify(options, await smallEnvironment({ catalogue, failFast: true }))).record;
 }
 
-it('a cluster that stops for ever under many clients gets no valid certificate', async () => {
+inTurn(it)('a cluster that stops for ever under many clients gets no valid certificate', async () => {
   const { verdict, runs } = await certified({ workMs: 400, wedges: () => true });
   expect(verdict).toBe('invalid');
   const invalid = runs.filter((run) => run.verdict === 'invalid');

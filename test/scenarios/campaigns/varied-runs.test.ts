@@ -46,7 +46,7 @@ describe('a varied run', () => {
     expect(environment.store.named('')).toEqual(record.runs.map(({ runId }) => runId).sort());
   });
 
-  it('with too little evidence leaves the campaign valid', async () => {
+  inTurn(it)('with too little evidence leaves the campaign valid', async () => {
     const { record } = await certify({ ...SMALL, rate: 0.5, variedRuns: 3 }, await brokenWhen('none', () => false));
     expect(record.varied?.map(({ verdict }) => verdict)).toContain('unknown');
     expect(record).toMatchObject({ verdict: 'valid', finished: true, progress: { done: 4, of: 4 } });
@@ -54,7 +54,7 @@ describe('a varied run', () => {
     expect(record.tally?.flatMap(({ reason }) => reason ?? [])).not.toContain('undecided');
   });
 
-  it('that a checker could not decide is named, with its replay command', async () => {
+  inTurn(it)('that a checker could not decide is named, with its replay command', async () => {
     let runs = 0;
     // The first varied run and the matrix runs pass. The other two varied runs are unknown.
     const environment = await brokenWhen('slow', () => [2, 3].includes(++runs), 'unknown');
@@ -73,7 +73,7 @@ describe('a varied run', () => {
     expect(environment.store.names()).toHaveLength(judgesService ? 1 : 0);
   });
 
-  it('that does not judge slow service does not refute a fix by it', async () => {
+  inTurn(it)('that does not judge slow service does not refute a fix by it', async () => {
     let runs = 0;
     // The first varied run and the matrix runs pass. The user's recovery time is shorter than the one that the varied
     // run draws.
@@ -89,16 +89,19 @@ describe('a varied run', () => {
     expect(still.record.runs).toMatchObject([{ verdict: 'invalid', judgesService: false }]);
   });
 
-  it('makes its campaign invalid although its violation does not occur again, and keeps its history', async () => {
-    let runs = 0;
-    const environment = await brokenWhen('once', () => ++runs === 1);
-    const { record, folder } = await certify({ ...SMALL, variedRuns: 1 }, environment);
-    expect(record).toMatchObject({ verdict: 'invalid', runs: [{ verdict: 'valid' }, { reproduced: false }] });
-    const { runId = '' } = record.runs[1] ?? {};
-    expect(readdirSync(environment.store.open(runId).path)).toContain('history.ndjson.gz');
+  inTurn(it)(
+    'makes its campaign invalid although its violation does not occur again, and keeps its history',
+    async () => {
+      let runs = 0;
+      const environment = await brokenWhen('once', () => ++runs === 1);
+      const { record, folder } = await certify({ ...SMALL, variedRuns: 1 }, environment);
+      expect(record).toMatchObject({ verdict: 'invalid', runs: [{ verdict: 'valid' }, { reproduced: false }] });
+      const { runId = '' } = record.runs[1] ?? {};
+      expect(readdirSync(environment.store.open(runId).path)).toContain('history.ndjson.gz');
 
-    const options = { catalogue: environment.catalogue, signal: environment.signal, budgetMs: 60_000 };
-    const { leftOut } = await verifyCertificate(join(folder, 'certificate.json'), { ...options, depth: 'replay' });
-    expect(leftOut).toContainEqual(expect.stringContaining(`${runId} was not repeated`));
-  });
+      const options = { catalogue: environment.catalogue, signal: environment.signal, budgetMs: 60_000 };
+      const { leftOut } = await verifyCertificate(join(folder, 'certificate.json'), { ...options, depth: 'replay' });
+      expect(leftOut).toContainEqual(expect.stringContaining(`${runId} was not repeated`));
+    },
+  );
 });

@@ -5,6 +5,7 @@ import type { Failure } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = withoutTraceCheckers(await loadCatalogue('.'));
 
@@ -33,7 +34,7 @@ async function performed(told: readonly Failure[]) {
   );
 }
 
-it('a new violation makes its episode the last, and one that has been told does not', async () => {
+inTurn(it)('a new violation makes its episode the last, and one that has been told does not', async () => {
   const first = await performed([]);
   expect([first.verdict, episodesIn(first.options)]).toEqual(['invalid', 2]);
   expect(first.record).toMatchObject({ reproduced: true });

@@ -7,7 +7,7 @@ import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { temporaryFolder } from '../../support/program.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue('.');
 
@@ -50,7 +50,7 @@ it('a run ends soon if nobody is served after a panic, names the panic, and repl
   expect((await run(optionsToRepeat(record))).streamHash).toBe(record.streamHash);
 });
 
-it('a cluster that has not crashed gets its whole time to recover', async () => {
+inTurn(it)('a cluster that has not crashed gets its whole time to recover', async () => {
   const record = await runFallingSilent('busy', 40_000);
   expect(record.cutOff).toBeUndefined();
   expect(record.checks.find(({ checker }) => checker === 'availability')?.verdict).toBe('valid');
@@ -66,7 +66,7 @@ function promising(commitIndex: () => number, backsOff = false): Partial<System>
 
 let polls = 0;
 
-restInTurn(it).each([
+inTurn(it).each([
   ['stuck, if it breaks its promise and commits nothing', promising(() => 4), 'stuck'],
   ['slow, if it commits entries meanwhile', promising(() => polls++), 'not-recovered'],
   ['slow, if it may back off', promising(() => 4, true), 'not-recovered'],

@@ -40,7 +40,7 @@ describe('a power failure that costs three disks something, of which the failure
     )) as FailingRun<ScheduledRun>;
   const disksIn = (run: FailingRun | undefined) => run?.record.story?.join(' ').match(/(?<=the disk of )n\d/g);
 
-  it('is tried with some of its losses spared', async () => {
+  inTurn(it)('is tried with some of its losses spared', async () => {
     const run = await found();
     const kept = fewerLosses
       .candidates(run, { keptOptions: [], leastNodes: 3 })
@@ -58,14 +58,14 @@ describe('a power failure that costs three disks something, of which the failure
 });
 
 describe.each(DURABLE_RAFT_BUGS)('the schedule of %s', (bug) => {
-  it('breaks the node with that bug, and its story says how', async () => {
+  inTurn(it)('breaks the node with that bug, and its story says how', async () => {
     const { verdict, story = [] } = await play(bug, `--bug ${bug}`);
     expect(verdict).toBe('invalid');
     expect(story.join(' ')).toMatch(TOLD[bug]);
     expect(story.join(' ')).not.toContain('reports that it is');
   });
 
-  it('does no harm to the correct node', async () => {
+  inTurn(it)('does no harm to the correct node', async () => {
     const { checks, error } = await play(bug, '');
     expect(error).toBeUndefined();
     expect(checks.filter(({ verdict, caveat }) => verdict === 'invalid' || caveat === 'warning')).toEqual([]);

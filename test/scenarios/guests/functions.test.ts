@@ -83,7 +83,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     bin = await buildRaces('cc', folder);
   });
 
-  it('are seen through a script, a fork and a library, and that changes no event', async () => {
+  inTurn(it)('are seen through a script, a fork and a library, and that changes no event', async () => {
     const [script, parent] = [join(folder, 'start.sh'), join(folder, 'parent')];
     const input = 'int fork(), wait(), run(); int main(int n, char **a) { return fork() ? wait(0) : run(n, a); }';
     const args = ['-g', '-pthread', '-shared', '-fPIC', '-Dmain=run', 'races.c'];
@@ -136,7 +136,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     );
   }
 
-  it('any fault can wait for the k-th entry', async () => {
+  inTurn(it)('any fault can wait for the k-th entry', async () => {
     const killedAt = (entry: string) =>
       observed(runOf(bin, { kill: { at: 'put', entry, interval: '1ms', duration: '50ms', rounds: '1' } }));
     const [first, later] = [await killedAt('1'), await killedAt('20')];
@@ -146,7 +146,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     expect(schedule.faults).toMatchObject([{ at: { node: 'n1', function: 'put', entry: 20 } }]);
   });
 
-  it('a fault can wait for a function of a library that does not count', async () => {
+  inTurn(it)('a fault can wait for a function of a library that does not count', async () => {
     const [source, file] = [join(folder, 'vendor/kv/kv.c'), join(folder, 'vendored')];
     cpSync(resolve(NATIVE_GUESTS, 'races/races.c'), source);
     writeFileSync(
@@ -159,7 +159,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     expect([view?.names('run'), view?.all().length]).toEqual([['main'], 1]);
   });
 
-  it('a fault can wait for a function outside of `packages`', async () => {
+  inTurn(it)('a fault can wait for a function outside of `packages`', async () => {
     const races = catalogue.systems.get('races') as System;
     const systems = new Map([['races', { ...races, node: { ...races.node, packages: ['libother'] } }]]);
     const { story } = await observed(runOf(bin, holds), { ...catalogue, systems });
@@ -174,29 +174,32 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     expect([runtimeOf(file, file), runtimeOf('node', process.execPath)]).toEqual([undefined, 'JavaScript']);
   });
 
-  it('a name without parameters counts the entries of all its overloads, and the schedule names one', async () => {
-    const [source, file] = [join(folder, 'twin.c'), join(folder, 'twins')];
-    // Each answer enters this `put` first.
-    const twin =
-      'static void put(void) {}\nint __real_fileno(void *);\nint __wrap_fileno(void *file) { put(); return __real_fileno(file); }';
-    writeFileSync(source, twin);
-    await execa('cc', [
-      '-g',
-      '-pthread',
-      '-Wl,--wrap=fileno',
-      '-o',
-      file,
-      resolve(NATIVE_GUESTS, 'races/races.c'),
-      source,
-    ]);
-    const options = runOf(file, { stall: { at: 'put', entry: '20', interval: '1ms', duration: '5ms', rounds: '1' } });
-    const { record, recorder } = await observed(options);
-    const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
-    const at = scheduled.schedule.faults[0]?.at;
-    expect(at?.function).toMatch(/^put\(\w+\.c:\d+\)$/);
-    expect(at?.entry).toBeLessThan(20);
-    expect((await performTrial(scheduled, environment)).facts.systemCalls).toBe(record.facts.systemCalls);
-  });
+  inTurn(it)(
+    'a name without parameters counts the entries of all its overloads, and the schedule names one',
+    async () => {
+      const [source, file] = [join(folder, 'twin.c'), join(folder, 'twins')];
+      // Each answer enters this `put` first.
+      const twin =
+        'static void put(void) {}\nint __real_fileno(void *);\nint __wrap_fileno(void *file) { put(); return __real_fileno(file); }';
+      writeFileSync(source, twin);
+      await execa('cc', [
+        '-g',
+        '-pthread',
+        '-Wl,--wrap=fileno',
+        '-o',
+        file,
+        resolve(NATIVE_GUESTS, 'races/races.c'),
+        source,
+      ]);
+      const options = runOf(file, { stall: { at: 'put', entry: '20', interval: '1ms', duration: '5ms', rounds: '1' } });
+      const { record, recorder } = await observed(options);
+      const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
+      const at = scheduled.schedule.faults[0]?.at;
+      expect(at?.function).toMatch(/^put\(\w+\.c:\d+\)$/);
+      expect(at?.entry).toBeLessThan(20);
+      expect((await performTrial(scheduled, environment)).facts.systemCalls).toBe(record.facts.systemCalls);
+    },
+  );
 
   it('a name that is not there is refused, with the nearest ones', async () => {
     const { error } = await performTrial(runOf(bin, { kill: { at: 'compare_and_swap' } }), environment);
@@ -206,7 +209,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     });
   });
 
-  it('a count without debug information says what it misses', async () => {
+  inTurn(it)('a count without debug information says what it misses', async () => {
     const file = join(folder, 'release');
     await execa('objcopy', ['--strip-debug', bin, file]);
     const observer = new FunctionsObserver();
@@ -216,7 +219,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     );
   });
 
-  it('a hunt holds threads, and tells what never ran', async () => {
+  inTurn(it)('a hunt holds threads, and tells what never ran', async () => {
     const quarry = { system: 'races', systemOptions: { bin }, seed: 1 };
     const runs: RunSummary[] = [];
     const environment = await smallEnvironment({ catalogue, runs: 2 });

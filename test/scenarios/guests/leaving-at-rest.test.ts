@@ -4,10 +4,11 @@ import { run } from '../../../src/library.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { defineSystem, httpClient, outcomes } from '../../../src/systems/plugin/index.js';
 import { pathOf } from '../../support/short-adapters.js';
+import { restInTurn } from '../../support/turns.js';
 
 const program = fileURLToPath(new URL('../../guests/javascript/leaving-server.cjs', import.meta.url));
 
-it.each([
+restInTurn(it).each([
   ['at once', 'remove', '/leave'],
   ['only when it is back', 'promote', '/leave-late'],
 ])('a server that the last phase removes, and that exits %s, has not crashed', async (_when, last, path) => {

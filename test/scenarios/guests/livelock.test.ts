@@ -23,7 +23,7 @@ async function performed(mode: string) {
   return await performRequest({ title: mode, options, keeps: 'failed' }, { catalogue, store, signal, onProgress() {} });
 }
 
-it('a livelock ends the run long before the time for recovery, tells its loop, and comes again', async () => {
+inTurn(it)('a livelock ends the run long before the time for recovery, tells its loop, and comes again', async () => {
   const { verdict, failure, headline, durationUs, reproduced } = await performed('loop');
   expect({ verdict, failure, reproduced }).toEqual({
     verdict: 'invalid',

@@ -40,20 +40,17 @@ it('a stall is refused for nodes without threads, and left out in silence if nob
 describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
   const folder = buildFolder();
 
-  it
-    .skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))
-    .each(Array.from({ length: sized(1, 50) }, (_, place) => place + 1))(
-    'etcd makes the same calls twice under faults, and no alarm is false (seed %i)',
-    async (seed) => {
-      const options = etcdRun(seed, sized(6, 20), ETCD_NEMESES);
-      const { checks, error, counts, facts } = await performTrial(options, comparing(environment));
-      expect(error).toBeUndefined();
-      expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
-      expect(checks.find(({ checker }) => checker === 'determinism')?.verdict).toBe('valid');
-      expect(counts.ok).toBeGreaterThan(0);
-      expect(facts.systemCalls).toMatch(/^\d{5,}, with the hash/);
-    },
-  );
+  inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))).each(
+    Array.from({ length: sized(1, 50) }, (_, place) => place + 1),
+  )('etcd makes the same calls twice under faults, and no alarm is false (seed %i)', async (seed) => {
+    const options = etcdRun(seed, sized(6, 20), ETCD_NEMESES);
+    const { checks, error, counts, facts } = await performTrial(options, comparing(environment));
+    expect(error).toBeUndefined();
+    expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+    expect(checks.find(({ checker }) => checker === 'determinism')?.verdict).toBe('valid');
+    expect(counts.ok).toBeGreaterThan(0);
+    expect(facts.systemCalls).toMatch(/^\d{5,}, with the hash/);
+  });
 
   inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`')))(
     'the comparison of a prefix ends long before the run',

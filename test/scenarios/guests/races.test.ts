@@ -43,41 +43,47 @@ function holdsIn(events: readonly RunEvent[]) {
 }
 
 describe.skipIf(await lacksSupervisor())('a race', () => {
-  it('gets a rival for the held key, which is then only read, and its schedule makes the same calls', async () => {
-    const options = runOf(
-      await release('races', '-fno-inline'),
-      'cas',
-      { at: 'compare_and_set#lock2', rounds: '3' },
-      { timeLimitMs: 3000 },
-    );
-    const { events, record, recorder } = await played(options, undefined, catalogue);
-    const holds = holdsIn(events);
-    expect(holds).toHaveLength(3);
-    for (const { held, during, after } of holds) {
-      expect(during.filter(({ f, node }) => f !== 'read' && node === 'n1')[0]?.key).toBe(held?.key);
-      expect(new Set(after.filter(({ key }) => key === held?.key).map(({ f }) => f))).toEqual(new Set(['read']));
-    }
-    expect(holds.flatMap(({ during }) => during).some(({ skipped }) => skipped)).toBe(true);
-    const [anomaly] = record.checks.flatMap(({ anomalies }) => anomalies);
-    expect(anomaly?.circumstances?.faults).toContain('as n1 takes lock 2 in `compare_and_set`');
+  inTurn(it)(
+    'gets a rival for the held key, which is then only read, and its schedule makes the same calls',
+    async () => {
+      const options = runOf(
+        await release('races', '-fno-inline'),
+        'cas',
+        { at: 'compare_and_set#lock2', rounds: '3' },
+        { timeLimitMs: 3000 },
+      );
+      const { events, record, recorder } = await played(options, undefined, catalogue);
+      const holds = holdsIn(events);
+      expect(holds).toHaveLength(3);
+      for (const { held, during, after } of holds) {
+        expect(during.filter(({ f, node }) => f !== 'read' && node === 'n1')[0]?.key).toBe(held?.key);
+        expect(new Set(after.filter(({ key }) => key === held?.key).map(({ f }) => f))).toEqual(new Set(['read']));
+      }
+      expect(holds.flatMap(({ during }) => during).some(({ skipped }) => skipped)).toBe(true);
+      const [anomaly] = record.checks.flatMap(({ anomalies }) => anomalies);
+      expect(anomaly?.circumstances?.faults).toContain('as n1 takes lock 2 in `compare_and_set`');
 
-    const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
-    const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
-    const repeated = await played({ ...scheduled, schedule }, undefined, catalogue);
-    const answers = (all: readonly RunEvent[]) => all.filter(({ kind }) => kind === 'ok');
-    expect(answers(repeated.events)).toEqual(answers(events));
-    expect(repeated.record.facts.systemCalls).toBe(record.facts.systemCalls);
-  });
+      const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
+      const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
+      const repeated = await played({ ...scheduled, schedule }, undefined, catalogue);
+      const answers = (all: readonly RunEvent[]) => all.filter(({ kind }) => kind === 'ok');
+      expect(answers(repeated.events)).toEqual(answers(events));
+      expect(repeated.record.facts.systemCalls).toBe(record.facts.systemCalls);
+    },
+  );
 
-  it('need not give cue=hold for its run to count, but the run says if nothing could give that cue', async () => {
-    const kill = { name: 'kill', options: { cue: 'hold', interval: '1ms' } };
-    const bin = await release('races', '-fno-inline');
-    const options = runOf(bin, 'none', { at: 'compare_and_set#lock2' }, { nemeses: [kill], timeLimitMs: 2000 });
-    const held = (await played(options, undefined, catalogue)).record;
-    expect([held.verdict, held.facts.notUsed], held.narrative.join(' ')).toEqual(['valid', undefined]);
-    const unheld = (await played({ ...options, nemeses: [kill] }, undefined, catalogue)).record;
-    expect([unheld.verdict, unheld.facts.notUsed]).toEqual(['unknown', expect.stringContaining('add stall:at=any')]);
-  });
+  inTurn(it)(
+    'need not give cue=hold for its run to count, but the run says if nothing could give that cue',
+    async () => {
+      const kill = { name: 'kill', options: { cue: 'hold', interval: '1ms' } };
+      const bin = await release('races', '-fno-inline');
+      const options = runOf(bin, 'none', { at: 'compare_and_set#lock2' }, { nemeses: [kill], timeLimitMs: 2000 });
+      const held = (await played(options, undefined, catalogue)).record;
+      expect([held.verdict, held.facts.notUsed], held.narrative.join(' ')).toEqual(['valid', undefined]);
+      const unheld = (await played({ ...options, nemeses: [kill] }, undefined, catalogue)).record;
+      expect([unheld.verdict, unheld.facts.notUsed]).toEqual(['unknown', expect.stringContaining('add stall:at=any')]);
+    },
+  );
 
   inTurn(it)('in a stripped static program is found by a sweep', async () => {
     const options = runOf(
@@ -89,7 +95,7 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     expect((await played(options, { endsAtViolation: true }, catalogue)).record.verdict).toBe('invalid');
   });
 
-  it('with a snapshot ends its sweep, so that the audit comes before the next snapshot', async () => {
+  inTurn(it)('with a snapshot ends its sweep, so that the audit comes before the next snapshot', async () => {
     const races = catalogue.systems.get('races') as System;
     const systems = new Map([['races', { ...races, offers: ['read', 'write'], intolerable: () => [] }]]);
     const bin = await release('snapshots');

@@ -63,7 +63,7 @@ function cutFor(cutS: number, thenS: number) {
 const checkOf = ({ checks }: { readonly checks: readonly RunRecord['checks'][number][] }, name: string) =>
   checks.find(({ checker }) => checker === name);
 
-it('the time for recovery begins when TCP has sent again, and the check says so', async () => {
+inTurn(it)('the time for recovery begins when TCP has sent again, and the check says so', async () => {
   expect(checkOf(await run(cutFor(30, 0), { catalogue }), 'availability')).toMatchObject({
     verdict: 'valid',
     summary: expect.stringMatching(/TCP had waited 2\d\.\d+ s more to retransmit/),

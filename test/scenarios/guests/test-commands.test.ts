@@ -86,7 +86,7 @@ async function perform(
 }
 
 describe.skipIf(lacks)('test commands', () => {
-  it('meet faults only as drivers, and a run ends soon after its singleton and its validator', async () => {
+  inTurn(it)('meet faults only as drivers, and a run ends soon after its singleton and its validator', async () => {
     const commands = { first_a: '', singleton_driver_b: 'sleep 2', finally_c: '', helper_d: 'exit 1', e: 'exit 1' };
     const { record, steps, timed, told } = await perform(setUpWith(commands, { start: `sleep 3; ${SET_UP}` }), {
       nemeses: KILLS,

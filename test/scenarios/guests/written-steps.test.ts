@@ -82,7 +82,7 @@ const bounded = (most: number) =>
 const WRITES = { AT_WRITE: '{"name":"Write","value":VALUE}\n' };
 
 describe('the steps that a guest writes to its file', () => {
-  it('survive kills, power failures and a full disk, and have the time of the run', async () => {
+  inTurn(it)('survive kills, power failures and a full disk, and have the time of the run', async () => {
     const nemeses = ['kill', 'power', 'disk'].map((name) => ({
       name,
       options: { target: 'all', interval: '500ms', duration: '200ms' },
@@ -108,7 +108,7 @@ describe('the steps that a guest writes to its file', () => {
     expect(checks).toMatchObject([{ verdict: 'invalid', summary: expect.stringContaining('Write') }]);
   });
 
-  it.each([
+  inTurn(it).each([
     ['{"name":', 'its line 1 is no step'],
     ['{"term":1}', 'it needs a "name"'],
     ['{"name":"Send","to":2,"message":{}}', 'it needs a node\'s id in "to"'],
@@ -118,7 +118,7 @@ describe('the steps that a guest writes to its file', () => {
     expect(record.verdict).toBe('unknown');
   });
 
-  it('are missed if there are none, and not asked for without a specification', async () => {
+  inTurn(it)('are missed if there are none, and not asked for without a specification', async () => {
     const { record } = await runOf(recording('raft', {}));
     expect(record.verdict).toBe('unknown');
     expect(record.narrative.join(' ')).toContain('no node wrote a line to the file that ASSAY_TRACE names');
@@ -137,7 +137,7 @@ describe('the steps that a guest writes to its file', () => {
     expect(checks).toMatchObject([{ verdict: 'unknown', summary: expect.stringContaining('later writes succeeded') }]);
   });
 
-  it("are missed too if they are for the user's specification, or `recorded` names them", async () => {
+  inTurn(it)("are missed too if they are for the user's specification, or `recorded` names them", async () => {
     const own = recording(bounded(5), { AT_START: '{"name":"Write","value":1}\n' });
     const AT_START = '{"name":"BecomeLeader","term":1}\n{"name":"AdvanceCommit","commitIndex":1}\n';
     for (const system of [own, recording({ name: 'raft', recorded: ['commits'] }, { AT_START })]) {
@@ -155,7 +155,7 @@ describe('the steps that a guest writes to its file', () => {
     );
   });
 
-  it('are actions of a file in Quint, whose invariants hold or are violated', async () => {
+  inTurn(it)('are actions of a file in Quint, whose invariants hold or are violated', async () => {
     const quint = join(temporaryFolder(), 'store.qnt');
     const actions = "action init = last' = 0\naction write(value: int): bool = last' = value";
     writeFileSync(quint, `module store {\nvar last: int\n${actions}\nval Small = last <= 5\n}`);

@@ -167,28 +167,32 @@ describe('a folder of Go', () => {
     );
   });
 
-  it.skipIf(LACKS.go)("is built over a later version of its library, with that one's dependencies", async () => {
-    vi.stubEnv('GOPROXY', 'off');
-    const library = programWith({
-      'go.mod':
-        'module example.com/lib/v2\n\ngo 1.21\n\nrequire dep v0.0.0\n\nreplace dep => ' +
-        programWith({ 'go.mod': 'module dep\n', 'dep.go': 'package dep\n\nconst Word = "of the checkout"\n' }),
-      'lib.go': 'package lib\n\nimport "dep"\n\nconst Later = dep.Word\n',
-    });
-    const folder = programWith({
-      'go.mod': 'module mine\n\ngo 1.21\n\nrequire example.com/lib v1.0.0\n',
-      'main.go': '//go:build later\n\npackage main\n\nimport "example.com/lib"\n\nfunc main() { println(lib.Later) }\n',
-    });
-    const layouts = [{ module: 'example.com/lib/v2', has: 'package lib' }];
-    const checkout = {
-      folder: library,
-      imported: 'example.com/lib',
-      layouts,
-      variants: [{ has: 'Later', tag: 'later' }],
-    };
-    const module = await compileGo(folder, { checkout, out: join(folder, 'out.wasm') });
-    expect(readFileSync(module).includes('of the checkout')).toBe(true);
-  });
+  inTurn(it.skipIf(LACKS.go))(
+    "is built over a later version of its library, with that one's dependencies",
+    async () => {
+      vi.stubEnv('GOPROXY', 'off');
+      const library = programWith({
+        'go.mod':
+          'module example.com/lib/v2\n\ngo 1.21\n\nrequire dep v0.0.0\n\nreplace dep => ' +
+          programWith({ 'go.mod': 'module dep\n', 'dep.go': 'package dep\n\nconst Word = "of the checkout"\n' }),
+        'lib.go': 'package lib\n\nimport "dep"\n\nconst Later = dep.Word\n',
+      });
+      const folder = programWith({
+        'go.mod': 'module mine\n\ngo 1.21\n\nrequire example.com/lib v1.0.0\n',
+        'main.go':
+          '//go:build later\n\npackage main\n\nimport "example.com/lib"\n\nfunc main() { println(lib.Later) }\n',
+      });
+      const layouts = [{ module: 'example.com/lib/v2', has: 'package lib' }];
+      const checkout = {
+        folder: library,
+        imported: 'example.com/lib',
+        layouts,
+        variants: [{ has: 'Later', tag: 'later' }],
+      };
+      const module = await compileGo(folder, { checkout, out: join(folder, 'out.wasm') });
+      expect(readFileSync(module).includes('of the checkout')).toBe(true);
+    },
+  );
 
   it.skipIf(LACKS.go)("names Debian's package of a library that cannot be loaded", async () => {
     vi.stubEnv('GOPROXY', 'off');

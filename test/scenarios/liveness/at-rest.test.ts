@@ -9,6 +9,7 @@ import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { type ChangedLine, withChange } from '../../support/changed-raft.js';
 import { temporaryFolder } from '../../support/program.js';
+import { restInTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(process.cwd());
 
@@ -67,7 +68,7 @@ const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine]
 ];
 
 describe('a cluster at rest', () => {
-  it.for(BUGS)('shows %s, which the run under load does not', async ([rule, said, change]) => {
+  restInTurn(it).for(BUGS)('shows %s, which the run under load does not', async ([rule, said, change]) => {
     const record = await runWith(change);
     expect(firstFailureOf(record)).toEqual({ checker: 'at-rest', rule });
     expect(record.narrative.join(' ')).toMatch(said);

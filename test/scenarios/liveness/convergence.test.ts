@@ -24,7 +24,7 @@ describe('a Raft without idle heartbeats', () => {
     'raft',
   ) as System;
 
-  it.for([
+  inTurn(it).for([
     ['declares its times', system],
     ['declares nothing', undeclared(system)],
     ['declares one time', { ...undeclared(system), electionMs: () => 1000 }],
@@ -36,7 +36,7 @@ describe('a Raft without idle heartbeats', () => {
 });
 
 describe('the last phase ends', () => {
-  it('although a node goes on catching up, one entry in ten seconds', async () => {
+  inTurn(it)('although a node goes on catching up, one entry in ten seconds', async () => {
     let polls = 0;
     const status: System['status'] = async (...asked) => ({
       ...(await raft.status(...asked)),
@@ -117,7 +117,7 @@ describe('servers that never joined the cluster', () => {
       },
     });
 
-  restInTurn(it).each<NodeStatus>([{ up: true }, { up: true, role: 'follower' }, { up: true, role: 'candidate' }])(
+  inTurn(it).each<NodeStatus>([{ up: true }, { up: true, role: 'follower' }, { up: true, role: 'candidate' }])(
     'are named if they report %j',
     async (status) => {
       const record = await runOf(
@@ -242,12 +242,12 @@ describe('nodes whose followers refuse and do not forward', () => {
     });
   };
 
-  it.for(['sim', 'process'])('are valid in %s', async (backend) => {
+  restInTurn(it).for(['sim', 'process'])('are valid in %s', async (backend) => {
     const record = await refusing({ backend, concurrency: 6, recoveryMs: 30_000 });
     expect([record.verdict, checkOf(record, 'availability')?.caveat]).toEqual(['valid', undefined]);
   });
 
-  it('are not blamed if timeouts leave no client at the leader', async () => {
+  inTurn(it)('are not blamed if timeouts leave no client at the leader', async () => {
     const faults: NonNullable<RunOptions['schedule']>['faults'] = [
       { fromUs: 1e6, untilUs: 4e6, nemesis: 'pause', fault: { kind: 'pause', nodes: ['n0'] } },
     ];
@@ -260,7 +260,7 @@ describe('nodes whose followers refuse and do not forward', () => {
 });
 
 describe('the stored last phase', () => {
-  it.for<readonly [string, (text: string) => string, string]>([
+  restInTurn(it).for<readonly [string, (text: string) => string, string]>([
     ['is as it was', (text) => text, 'valid'],
     ['is missing', () => '', 'unknown'],
     ['lacks its end', (text) => text.replace(/.*"rested".*\n/, ''), 'unknown'],

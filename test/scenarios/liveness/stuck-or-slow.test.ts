@@ -10,6 +10,7 @@ import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { temporaryFolder } from '../../support/program.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(process.cwd());
 const register = find('workload', 'register', all.workloads);
@@ -33,7 +34,7 @@ const isUpdate = ({ f }: Operation) => f !== 'read';
 const ONLY_CAS = { workloadOptions: { cas: 1 } };
 
 describe('a cluster that does not recover in time', () => {
-  it.for<Case>([
+  restInTurn(it).for<Case>([
     ['it is overloaded', {}],
     ['its backlog takes 10 minutes', { workMs: 5000 }],
     ['it refuses most updates with good reason', {}, ONLY_CAS],
@@ -45,7 +46,7 @@ describe('a cluster that does not recover in time', () => {
     expect(record.narrative.join(' ')).toContain('The cluster was slow, not stuck');
   });
 
-  it.for<readonly [said: string, ...Case]>([
+  restInTurn(it).for<readonly [said: string, ...Case]>([
     ['no (read|write|cas) of k', 'everything hangs', { wedges: () => true }],
     ['no (read|write|cas) of k', 'no final read shows it', { wedges: () => true }, { workload: 'unread' }],
     ['no (write|cas) of k', 'only updates hang', { wedges: isUpdate }],
@@ -73,7 +74,7 @@ describe('a cluster that does not recover in time', () => {
     expect(restedMs).toBeLessThan(15_000);
   });
 
-  it('gets no time for a backlog of requests that it has refused', async () => {
+  inTurn(it)('gets no time for a backlog of requests that it has refused', async () => {
     const load = { nodes: 1, rate: 200, workloadOptions: { reads: 1 }, operationTimeoutMs: 5000 };
     const record = await runWith({ workMs: 1, wedges: () => true, refuses: true }, load);
     expect(record.counts.fail).toBeGreaterThan(1000);
@@ -134,31 +135,34 @@ describe('a cluster that does not recover in time', () => {
     expect([record.verdict, record.counts.info > 0]).toEqual(['unknown', true]);
   });
 
-  it.for([true, false])('is only slow if a removed node is added when the harness asks later: %s', async (relents) => {
-    const raft = find('system', 'raft', all.systems);
-    // Remove the time limit on membership changes: with it, the run would already be invalid.
-    const { membershipChangeMs: _, ...unpromised } = raft;
-    let hasEnded = false;
-    const system: System = {
-      ...unpromised,
-      changeMembership: async (requests, leader, wish, address) =>
-        (wish.change === 'remove' || (relents && hasEnded)
-          ? await raft.changeMembership?.(requests, leader, wish, address)
-          : undefined) ?? { confirmed: false, detail: 'busy' },
-    };
-    const nemeses = [{ name: 'membership', options: { interval: '1s', duration: '1s', rounds: 1 } }];
-    const record = await run(
-      { system: 'raft', nodes: 3, nemeses, timeLimitMs: 3000, rate: 2 },
-      {
-        catalogue: { ...all, systems: new Map([['raft', system]]) },
-        onProgress: ({ phase }) => {
-          hasEnded = phase === 'checking';
+  inTurn(it).for([true, false])(
+    'is only slow if a removed node is added when the harness asks later: %s',
+    async (relents) => {
+      const raft = find('system', 'raft', all.systems);
+      // Remove the time limit on membership changes: with it, the run would already be invalid.
+      const { membershipChangeMs: _, ...unpromised } = raft;
+      let hasEnded = false;
+      const system: System = {
+        ...unpromised,
+        changeMembership: async (requests, leader, wish, address) =>
+          (wish.change === 'remove' || (relents && hasEnded)
+            ? await raft.changeMembership?.(requests, leader, wish, address)
+            : undefined) ?? { confirmed: false, detail: 'busy' },
+      };
+      const nemeses = [{ name: 'membership', options: { interval: '1s', duration: '1s', rounds: 1 } }];
+      const record = await run(
+        { system: 'raft', nodes: 3, nemeses, timeLimitMs: 3000, rate: 2 },
+        {
+          catalogue: { ...all, systems: new Map([['raft', system]]) },
+          onProgress: ({ phase }) => {
+            hasEnded = phase === 'checking';
+          },
         },
-      },
-    );
-    expect(record.narrative[0]).toContain('did not become a member again');
-    expect(isOnlySlow(record)).toBe(relents);
-  });
+      );
+      expect(record.narrative[0]).toContain('did not become a member again');
+      expect(isOnlySlow(record)).toBe(relents);
+    },
+  );
 
   it('is not excused if a node crashes while it works off its backlog', async () => {
     const record = await runWith({ workMs: 5000, crashesAfter: 5 });
@@ -166,7 +170,7 @@ describe('a cluster that does not recover in time', () => {
     expect(record.checks[0]?.anomalies[0]?.fromUs).toBeGreaterThan(record.durationUs);
   });
 
-  it('has the same events as before it was asked again, which no listener hears', async () => {
+  inTurn(it)('has the same events as before it was asked again, which no listener hears', async () => {
     const systemOptions = { batchRequests: 1, batchesInFlight: 1, batchIntervalMs: '200ms' };
     const sentUs: number[] = [];
     const record = await run(

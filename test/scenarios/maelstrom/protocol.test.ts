@@ -8,6 +8,7 @@ import type { Operation } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { sleep } from '../../../src/core/ports/clock.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
+import { inTurn } from '../../support/turns.js';
 
 /** Tests the table of `src/manual/23-maelstrom-protocol.md` row by row, with real nodes in two languages. */
 
@@ -202,7 +203,7 @@ const MALFORMED_ANSWERS = [
 ] as const;
 
 describe.concurrent.each(PUPPETS)('%s', (bin) => {
-  it('may do all that the protocol allows', async () => {
+  inTurn(it)('may do all that the protocol allows', async () => {
     const check = await withPuppets(bin, async (puppets) => {
       for (const point of Object.values(ALLOWED)) {
         await point(puppets);
@@ -212,7 +213,7 @@ describe.concurrent.each(PUPPETS)('%s', (bin) => {
     expect(check).toMatchObject({ verdict: 'valid', facts: { malformedLines: 0, malformedAnswers: 0 } });
   });
 
-  it('is named with each malformed line and answer, and its later lines still count', async () => {
+  inTurn(it)('is named with each malformed line and answer, and its later lines still count', async () => {
     const check = await withPuppets(bin, async (puppets) => {
       await puppets.say(...MALFORMED_LINES.map(([line]) => line));
       for (const [fields] of MALFORMED_ANSWERS) {

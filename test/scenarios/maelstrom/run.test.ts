@@ -7,10 +7,11 @@ import { findWorkload, loadCatalogue } from '../../../src/run/catalogue/catalogu
 import maelstrom from '../../../src/systems/maelstrom.js';
 import { z } from '../../../src/systems/plugin/index.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(undefined);
 
-it('a run asks every node from n0 on, and its stored verdict keeps a malformed line', async () => {
+inTurn(it)('a run asks every node from n0 on, and its stored verdict keeps a malformed line', async () => {
   const folder = temporaryFolder();
   const bin = join(folder, 'chatty');
   writeFileSync(bin, `#!/bin/sh\necho hello\nexec ${resolve('test/nodes/python/echo.py')}\n`, { mode: 0o755 });

@@ -6,6 +6,7 @@ import type { Treason } from '../../../src/core/ports/traitors.js';
 import { run } from '../../../src/index.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(undefined);
 
@@ -48,14 +49,17 @@ async function betrayed({
   return { record, hits, broken };
 }
 
-it('twins of the leader say different things, and a store with a quorum of three in four stays valid', async () => {
-  const { record, hits, broken } = await betrayed({ args: '3' });
-  expect(broken).toEqual([]);
-  expect(hits).toHaveLength(1);
-  expect(record.checks.find(({ checker }) => checker === 'protocol')?.facts?.answersOfTraitors).toBeGreaterThan(0);
-});
+inTurn(it)(
+  'twins of the leader say different things, and a store with a quorum of three in four stays valid',
+  async () => {
+    const { record, hits, broken } = await betrayed({ args: '3' });
+    expect(broken).toEqual([]);
+    expect(hits).toHaveLength(1);
+    expect(record.checks.find(({ checker }) => checker === 'protocol')?.facts?.answersOfTraitors).toBeGreaterThan(0);
+  },
+);
 
-it('twins of the leader split a store whose quorum is too small', async () => {
+inTurn(it)('twins of the leader split a store whose quorum is too small', async () => {
   expect((await betrayed({ args: '2' })).broken).toContain('linearizability');
 });
 

@@ -5,6 +5,7 @@ import { run } from '../../../src/library.js';
 import { sparingCompanions } from '../../../src/run/faults/companion-faults.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { catalogueOf, SINGLE } from '../../support/short-adapters.js';
+import { inTurn } from '../../support/turns.js';
 
 const adapter = { ...SINGLE, companions: { tools: { program: 'sleep', command: 'sleep 100' } } };
 const KILL: Fault = { kind: 'kill', nodes: ['tools'] };
@@ -21,7 +22,7 @@ async function play(...all: Fault[]) {
 }
 
 describe.skipIf(await lacksSupervisor())('a fault that names a companion', () => {
-  it('is played from a schedule, and the evidence says that no node met a fault', async () => {
+  inTurn(it)('is played from a schedule, and the evidence says that no node met a fault', async () => {
     const cut: Fault = { kind: 'cut', links: [{ from: 'tools', to: 'n1' }] };
     const record = await play(KILL, { kind: 'pause', nodes: ['tools'] }, { kind: 'power', nodes: ['tools'] }, cut);
     expect(record.checks.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);

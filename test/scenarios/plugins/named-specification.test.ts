@@ -16,7 +16,7 @@ import { RecordedWords } from '../../../src/systems/plugin/recorded-words.js';
 import { expectToSurvive } from '../../support/later-trouble.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { passing, relay } from '../../unit/conformance/spec/relay.js';
 import smallRaft from './small-raft.js';
 
@@ -51,7 +51,7 @@ const namesOf = (system: System) =>
 describe("a user's Raft that names raft", () => {
   const KINDS = ['all', 'no-messages', 'few-fields', 'elections', 'states', 'own-answers', 'own-steps'];
 
-  restInTurn(it).each(KINDS)('is valid under faults if it records %s', async (records) => {
+  inTurn(it).each(KINDS)('is valid under faults if it records %s', async (records) => {
     const seeds = sized(1, 20);
     let withNewLeader = 0;
     for (let seed = 1; seed <= seeds; seed++) {
@@ -64,16 +64,19 @@ describe("a user's Raft that names raft", () => {
     expect(withNewLeader).toBeGreaterThan(seeds / 2);
   });
 
-  it('is a Raft of the specification, although its messages wait for the disk and have no rounds or hints', async () => {
-    const complete = defineSystem({ ...smallRaft, specification: { name: 'raft', complete: true } });
-    for (let seed = 1; seed <= sized(1, 20); seed++) {
-      const record = await runOf(complete, { nemeses: FAULTS, timeLimitMs: 20_000, rate: 30, seed });
-      expect(ofTrace(record).map(({ verdict, summary }) => (verdict === 'valid' ? verdict : summary))).toEqual([
-        'valid',
-        'valid',
-      ]);
-    }
-  });
+  inTurn(it)(
+    'is a Raft of the specification, although its messages wait for the disk and have no rounds or hints',
+    async () => {
+      const complete = defineSystem({ ...smallRaft, specification: { name: 'raft', complete: true } });
+      for (let seed = 1; seed <= sized(1, 20); seed++) {
+        const record = await runOf(complete, { nemeses: FAULTS, timeLimitMs: 20_000, rate: 30, seed });
+        expect(ofTrace(record).map(({ verdict, summary }) => (verdict === 'valid' ? verdict : summary))).toEqual([
+          'valid',
+          'valid',
+        ]);
+      }
+    },
+  );
 
   it('is told which of its steps were left out', async () => {
     const [result] = ofTrace(await runOf(smallRaft, { systemOptions: { records: 'own-steps' } }));
@@ -87,7 +90,7 @@ describe("a user's Raft that names raft", () => {
     expect(record.narrative).toContain('The trace is empty, so no step was checked.');
   });
 
-  restInTurn(it).each(['few-fields', 'all'])(
+  inTurn(it).each(['few-fields', 'all'])(
     'is refused for a second vote, also in the stored run, if it records %s',
     async (records) => {
       const systemOptions = { records, bug: 'votes-twice' };
@@ -110,7 +113,7 @@ describe("a user's Raft that names raft", () => {
     },
   );
 
-  it('gets the check of complete traces if it records all that the reference does', async () => {
+  inTurn(it)('gets the check of complete traces if it records all that the reference does', async () => {
     const port = defineSystem({ ...raft, name: 'port', specification: 'raft' });
     const [correct] = ofTrace(await runOf(port));
     expect(correct).toMatchObject({ checker: 'raft-steps', verdict: 'valid' });
@@ -122,7 +125,7 @@ describe("a user's Raft that names raft", () => {
 });
 
 describe('a port of a reference that never records one kind of step', () => {
-  it.each([
+  restInTurn(it).each([
     ['raft', { snapshotEntries: 10, trailingEntries: 2 }],
     ['pbft', { checkpointInterval: 4, logWindow: 8 }],
     ['parallel-raft', {}],
@@ -135,7 +138,7 @@ describe('a port of a reference that never records one kind of step', () => {
     expect(words.missing(system, [])).toEqual([]);
   });
 
-  it.each([
+  inTurn(it).each([
     ['raft', 'Receive AppendEntriesResponse', { checker: 'raft-partial', verdict: 'valid', caveat: 'warning' }],
     ['pbft', 'Receive Commit', { verdict: 'unknown' }],
     ['parallel-raft', 'AdoptLog', { verdict: 'unknown' }],
@@ -161,11 +164,11 @@ describe('a port of a reference that never records one kind of step', () => {
 describe.each(['pbft', 'parallel-raft'] as const)("a user's system that names %s", (name) => {
   const port = defineSystem({ ...find('system', name, ours.systems), name: 'port', specification: name });
 
-  it('is checked if its trace is complete', async () => {
+  inTurn(it)('is checked if its trace is complete', async () => {
     expect(ofTrace(await runOf(port))).toMatchObject([{ verdict: 'valid' }]);
   });
 
-  it('is neither valid nor invalid if its trace lacks steps', async () => {
+  inTurn(it)('is neither valid nor invalid if its trace lacks steps', async () => {
     const node = recording(port, (step) => (step.name === 'Receive' ? [] : [step]));
     const [result] = ofTrace(await runOf({ ...port, node }));
     expect(result?.verdict).toBe('unknown');

@@ -11,7 +11,7 @@ import { catalogueForRun, withBuiltIns } from '../../../src/run/catalogue/namesa
 import { copyOf, folderWith } from '../../support/plugin-folder.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const own = await loadCatalogue(undefined);
 const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
@@ -23,7 +23,7 @@ const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
 const COUNTER = { 'workloads/mine.mjs': copyOf('workloads/register', "name: 'counter'") };
 
 describe("a plugin with the name of one of Assay's own", () => {
-  it.each(['redis', 'nats', 'zookeeper'])('wins: the system %s', async (name) => {
+  restInTurn(it).each(['redis', 'nats', 'zookeeper'])('wins: the system %s', async (name) => {
     const folder = folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: '${name}'`) });
     const record = await run({ ...SHORT, system: name }, { catalogue: await loadCatalogue(folder) });
     expect(record.verdict).toBe('valid');
@@ -36,7 +36,7 @@ describe("a plugin with the name of one of Assay's own", () => {
     expect(record.options.usersPlugins).toEqual([{ kind: 'system', name: 'redis', replacesBuiltIn: true }]);
   });
 
-  it("does not judge a run of Assay's own, and Assay's own does not judge its runs", async () => {
+  inTurn(it)("does not judge a run of Assay's own, and Assay's own does not judge its runs", async () => {
     const mine = await loadCatalogue(folderWith(COUNTER));
     const store = new ResultsStore(temporaryFolder());
     const ofOwn = await run({ ...SHORT, workload: 'counter' }, { catalogue: own, store });
@@ -68,18 +68,21 @@ describe("a plugin with the name of one of Assay's own", () => {
     expect((await catalogueForRun(record, mine)).workloads.get('counter')).toBe(own.workloads.get('counter'));
   });
 
-  it("gives way to Assay's own in a campaign without the user's plugins, also one that is resumed", async () => {
-    const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
-    const catalogue = withPlugins(all, ({ name }) => ['register', 'kill', 'pause'].includes(name));
-    const stop = new AbortController();
-    const environment = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
-    const narrowed = await planCampaign({ ...SMALL, plugins: ['none'] }, catalogue);
-    expect(narrowed.steps).toEqual((await planCampaign(SMALL, environment.catalogue)).steps);
-    const { folder } = await certify(SMALL, environment);
-    const { record } = await resumeCampaign(folder, { ...(await smallEnvironment()), catalogue });
-    expect(record.runs.find(({ nemesis }) => nemesis.startsWith('kill'))?.counts.faults).toHaveProperty('kill');
-    expect(record.usersPlugins).toBeUndefined();
-  });
+  inTurn(it)(
+    "gives way to Assay's own in a campaign without the user's plugins, also one that is resumed",
+    async () => {
+      const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
+      const catalogue = withPlugins(all, ({ name }) => ['register', 'kill', 'pause'].includes(name));
+      const stop = new AbortController();
+      const environment = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
+      const narrowed = await planCampaign({ ...SMALL, plugins: ['none'] }, catalogue);
+      expect(narrowed.steps).toEqual((await planCampaign(SMALL, environment.catalogue)).steps);
+      const { folder } = await certify(SMALL, environment);
+      const { record } = await resumeCampaign(folder, { ...(await smallEnvironment()), catalogue });
+      expect(record.runs.find(({ nemesis }) => nemesis.startsWith('kill'))?.counts.faults).toHaveProperty('kill');
+      expect(record.usersPlugins).toBeUndefined();
+    },
+  );
 
   it("is refused in containers if it is a protocol, because Assay's own would run there", async () => {
     const members = "node: { kind: 'hosted', create: (context) => own.node.create(context) }";

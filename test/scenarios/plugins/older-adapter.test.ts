@@ -10,7 +10,7 @@ import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/r
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('test');
 const raft = find('system', 'raft', catalogue.systems);
@@ -40,20 +40,20 @@ function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
 }
 
 describe('an adapter whose commit index restarts with each term', () => {
-  it('gets a warning, and its correct server is valid', async () => {
+  inTurn(it)('gets a warning, and its correct server is valid', async () => {
     const { verdict, narrative, checks } = await run(() => true);
     expect(checks.find(({ checker }) => checker === 'catch-up')?.caveat).toBe('not-judged');
     expect(verdict).toBe('valid');
     expect(narrative[1]).toMatch(/^Warning from reported-status: The adapter's `commitIndex` seems to be a counter/);
   });
 
-  it('on one node only is invalid, by the status alone', async () => {
+  inTurn(it)('on one node only is invalid, by the status alone', async () => {
     const { verdict, narrative } = await run((node) => node === 'n2');
     expect(verdict).toBe('invalid');
     expect(narrative.slice(0, 2)).toEqual([expect.stringContaining('n2 went back from commit index'), STATUS_ALONE]);
   });
 
-  restInTurn(it).each<[string, (node: NodeId) => boolean, RegExp]>([
+  inTurn(it).each<[string, (node: NodeId) => boolean, RegExp]>([
     ['the warning', () => true, /Warning from reported-status in 2 of 3 runs.*Not checked, or only in part: catch-up/s],
     ['that the violation rests on the status', (node) => node === 'n2', /Violations in 1 run: This rests on the nodes/],
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {

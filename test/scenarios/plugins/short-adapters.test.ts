@@ -23,7 +23,7 @@ import { lacksSupervisor } from '../../support/native.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { catalogueOf, pathOf, REGISTERS, SEALED, SINGLE, whenReady } from '../../support/short-adapters.js';
-import { inTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 type Adapter = { readonly name: string; readonly [field: string]: unknown };
 
@@ -48,7 +48,7 @@ describe('an adapter with only the required fields', () => {
     });
   });
 
-  it("may compute any field from the run's options", async () => {
+  inTurn(it)("may compute any field from the run's options", async () => {
     const adapter = {
       ...REGISTERS,
       options: z.object({ size: z.number().default(2), port: z.number().default(1) }),
@@ -60,7 +60,7 @@ describe('an adapter with only the required fields', () => {
   });
 });
 
-it.each([
+restInTurn(it).each([
   [{ defaultNodes: 1 }, [1]],
   [{ defaultNodes: 1, intolerable: ['power'] }, [1]],
   [{ defaultNodes: 2 }, [2]],
@@ -78,7 +78,7 @@ it.each([
   expect([...drawn].sort()).toEqual(sizes);
 });
 
-it('a server that stops answering gets no more time for its backlog than its history took', async () => {
+inTurn(it)('a server that stops answering gets no more time for its backlog than its history took', async () => {
   const adapter = { ...SINGLE, node: { ...SINGLE.node, command: 'server 10' } };
   const load = { timeLimitMs: 4000, recoveryMs: 4000, rate: 100, concurrency: 30, operationTimeoutMs: 200 };
   const { counts, checks, narrative } = await runOf(adapter, load);
@@ -101,14 +101,14 @@ describe('a run is valid, and warns of what it ignores', () => {
     );
   });
 
-  it.skipIf(noSupervisor)("in the clients' own process", async () => {
+  inTurn(it.skipIf(noSupervisor))("in the clients' own process", async () => {
     const catalogue = await loadCatalogue('test/guests/javascript');
     expect(await warningOf(run({ ...short, system: 'careless', nodes: 1 }, { catalogue }))).toMatch(
       /`retries` of the options of httpClient.*`timeout` of a request/,
     );
   });
 
-  it.each([
+  inTurn(it).each([
     ['raft', {}],
     ['maelstrom', { bin: 'test/guests/javascript/durable-raft.cjs' }],
   ])('in the `port` for a node of %s, which is no server', async (name, systemOptions) => {
@@ -126,7 +126,7 @@ describe('a run is valid, and warns of what it ignores', () => {
 });
 
 describe('a server that needs an operator', () => {
-  it('is unsealed after each start, with the token that `setUp` returned', async () => {
+  inTurn(it)('is unsealed after each start, with the token that `setUp` returned', async () => {
     const tokens = new Set<unknown>();
     const adapter = {
       ...SEALED,
@@ -152,7 +152,7 @@ describe('a server that needs an operator', () => {
     expect((await runOf({ ...rest, setUp })).verdict).toBe('valid');
   });
 
-  it('does not start if `afterStart` keeps failing', async () => {
+  inTurn(it)('does not start if `afterStart` keeps failing', async () => {
     const { error } = await runOf({ ...SEALED, setUp: async () => ({ token: 'guessed' }) });
     expect(error?.message).toMatch(/`afterStart` did not succeed for n1 within 60 s: .*wrong token/);
   });
@@ -239,7 +239,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('keeps the logs only if a step fails', async () => {
+  inTurn(it)('keeps the logs only if a step fails', async () => {
     const store = new ResultsStore(temporaryFolder());
     await examine(SINGLE, { store });
     expect(store.names()).toEqual([]);
@@ -288,7 +288,7 @@ describe('the doctor', () => {
   });
 
   const { afterStart: _, ...sealedForEver } = SEALED;
-  it.each([
+  restInTurn(it).each([
     ['start', 'clientPort', { ...REGISTERS, node: { ...REGISTERS.node, clientPort: 81 } }],
     ['read', 'outcomes.ok(null)', answering(({ value }) => outcomes.ok(value ?? undefined))],
     ['read', 'of the same type', answering(({ value }) => outcomes.ok(value && String(value)))],

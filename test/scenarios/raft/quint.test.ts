@@ -6,7 +6,7 @@ import { checkEvents } from '../../../src/conformance/quint/checker.js';
 import { QuintSpecification } from '../../../src/conformance/quint/specification.js';
 import { nightly } from '../../support/nightly.js';
 import { simulatedTrace } from '../../support/simulated-trace.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 import { COMMIT, told, written } from '../../unit/conformance/quint/support.js';
 import { RAFT_MIRROR } from '../../unit/spec/quint.js';
 
@@ -44,7 +44,7 @@ describe('a trace of the reference, against Raft in Quint,', () => {
     expect(checkEvents(twin, [events], { invariants: INVARIANTS })).toMatchObject({ verdict: 'valid' });
   });
 
-  restInTurn(it).each([
+  inTurn(it).each([
     ['elect-double-vote', /HandleRequestVoteRequest.*votedFor is Some\(\d\) in the trace, but Some\(\d\)/],
     ['elect-no-uptodate-check', /HandleRequestVoteRequest.*votedFor is Some\(\d\) in the trace, but None/],
     ['commit-self-majority-odd', /AdvanceCommitIndex.*The guard `agreed > node.commitIndex`/],

@@ -10,6 +10,7 @@ import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { omissionsOf } from '../../../src/run/plan/omissions.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { CATALOGUE, played } from './played.js';
 
 const PAUSE = { name: 'pause', options: { target: 'leader', after: 'calm', until: 'served', duration: '100ms' } };
@@ -147,7 +148,7 @@ it('a run with audits finishes although a single node has no link to delay', asy
   expect(events).toContainEqual(expect.objectContaining({ kind: 'phase', phase: 'final' }));
 });
 
-it.each([
+inTurn(it).each([
   ['cuts and crashes', async () => whole],
   ['delays', () => played(run([[DELAY], [DELAY], [DELAY]], { audits: true }))],
 ])('the stored schedule of a run with audits gives the same history, under %s', async (_, play) => {
@@ -182,7 +183,7 @@ it('an audit sends no client to another node if the system promises an order onl
   expect(added.filter((event) => 'node' in event)).toEqual([]);
 });
 
-it.each([
+restInTurn(it).each([
   ['persist-nothing', [[KILL]]],
   ['read-leader-local', [[{ ...PAUSE, options: { ...PAUSE.options, resume: 'requests-first' } }]]],
 ])('with an audit, clients see %s without a trace', async (mutant, episodes) => {

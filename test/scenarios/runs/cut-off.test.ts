@@ -35,7 +35,7 @@ function perform(
 }
 
 describe('a run that is cut off', () => {
-  it.each(['raft', 'pbft', 'multiraft', 'parallel-raft'])(
+  inTurn(it).each(['raft', 'pbft', 'multiraft', 'parallel-raft'])(
     'never blames a correct %s, wherever it ends',
     async (system) => {
       const workloads = workloadsFor(find('system', system, catalogue.systems), catalogue);
@@ -55,7 +55,7 @@ describe('a run that is cut off', () => {
     },
   );
 
-  it('for lack of time has its history judged, also when it is checked or made again', async () => {
+  inTurn(it)('for lack of time has its history judged, also when it is checked or made again', async () => {
     const { store } = await smallEnvironment();
     const stale = { ...RAFT, nemeses: [], systemOptions: { reads: 'follower' } };
     let answers = 0;
@@ -124,7 +124,7 @@ describe('a run that is cut off', () => {
     expect(record.narrative.join(' ')).toContain('boom');
   });
 
-  it('in real time records nothing further, and is no failure of the harness', async () => {
+  inTurn(it)('in real time records nothing further, and is no failure of the harness', async () => {
     const processes = {
       system: 'maelstrom',
       backend: 'process',
@@ -150,7 +150,7 @@ describe('a violation ends a run of a minute early', () => {
     expect(record.durationUs - brokenUs).toBeLessThan(300_000);
   });
 
-  it('once it has doubled if only the history of guests shows it', async () => {
+  inTurn(it)('once it has doubled if only the history of guests shows it', async () => {
     const guests = {
       system: 'maelstrom',
       workload: 'lin-kv',
@@ -186,26 +186,29 @@ describe('a violation ends a run of a minute early', () => {
   });
 });
 
-it('a run that goes on after a violation ends once its cluster also serves nobody, and a valid one does not', async () => {
-  const outage = (duration: string) => ({
-    name: 'kill',
-    options: { target: 'all', after: 'calm', interval: '1s', duration },
-  });
-  const run = {
-    ...RAFT,
-    nemeses: [outage('100ms'), outage('20s')],
-    rate: 5,
-    timeLimitMs: 2000,
-    seed: 1,
-  };
-  const broken = await perform(
-    { ...run, systemOptions: { mutant: 'persist-nothing' } },
-    { endsAtViolation: 'if-silent' },
-  );
-  expect(broken).toMatchObject({ verdict: 'invalid', cutOff: { reason: 'violation' } });
-  expect(broken.cutOff?.atUs).toSatisfy((us) => us > 10e6 && us < 20e6);
-  expect((await perform(run, { endsAtViolation: 'if-silent' })).cutOff).toBeUndefined();
-});
+inTurn(it)(
+  'a run that goes on after a violation ends once its cluster also serves nobody, and a valid one does not',
+  async () => {
+    const outage = (duration: string) => ({
+      name: 'kill',
+      options: { target: 'all', after: 'calm', interval: '1s', duration },
+    });
+    const run = {
+      ...RAFT,
+      nemeses: [outage('100ms'), outage('20s')],
+      rate: 5,
+      timeLimitMs: 2000,
+      seed: 1,
+    };
+    const broken = await perform(
+      { ...run, systemOptions: { mutant: 'persist-nothing' } },
+      { endsAtViolation: 'if-silent' },
+    );
+    expect(broken).toMatchObject({ verdict: 'invalid', cutOff: { reason: 'violation' } });
+    expect(broken.cutOff?.atUs).toSatisfy((us) => us > 10e6 && us < 20e6);
+    expect((await perform(run, { endsAtViolation: 'if-silent' })).cutOff).toBeUndefined();
+  },
+);
 
 it('a silent run also ends at a violation that only an interim check shows, and that check knows of emptied nodes', async () => {
   const raft = find('system', 'raft', catalogue.systems);

@@ -12,6 +12,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { withNewerDefaults } from '../../../src/run/plan/newer-defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { replayCommand } from '../../../src/run/record/replay-command.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { CATALOGUE, played } from './played.js';
 
 const CUT = { shape: 'isolate-leader', after: 'calm', until: 'served', interval: '200ms', duration: '1s' };
@@ -92,7 +93,7 @@ it('the schedule of such a run gives the same operations', async () => {
   expect(answers(again)).toEqual(answers(mixed));
 });
 
-it('silence does not count against the evidence of a run', async () => {
+inTurn(it)('silence does not count against the evidence of a run', async () => {
   const options = run(['all', 'none'], { rate: 30 });
   const [first, silent] = options.nemeses as [RunOptions['nemeses'][0], RunOptions['nemeses'][0]];
   const nemeses = [first, { ...silent, options: { ...silent.options, duration: '2m' } }];
@@ -104,7 +105,7 @@ it('a steady load hides a leader that reads only after an update', async () => {
   expect((await played(run(['all']), undefined, needingUpdate())).record.verdict).toBe('valid');
 });
 
-it.each([
+restInTurn(it).each([
   ['reads', 0],
   ['none', 0],
   ['reads', 4_000_000],
@@ -126,19 +127,22 @@ it.each([
   expect(findingsOf(await played(short, undefined, needingUpdate({ hangsUs })))).toEqual([SHOWS.rule]);
 });
 
-it.each([9, 12, 14])('a cluster that serves nobody until %i s is not blamed for its reads', async (seconds) => {
-  const slow = spoiled(({ f }, answer, { clock }) => {
-    if (clock.nowUs() < 1_000_000 || clock.nowUs() > seconds * 1_000_000) return answer;
-    return { type: f === 'read' ? 'fail' : 'info', error: 'busy', node: 'n1' };
-  });
-  const options = run(['reads'], { recoveryMs: 30_000 });
-  const nemeses = options.nemeses.map((each) => ({ ...each, options: { ...each.options, interval: '500ms' } }));
-  const result = await played({ ...options, nemeses }, undefined, slow);
-  expect(result.record.counts.fail).toBeGreaterThan(50);
-  expect(findingsOf(result)).toEqual([]);
-});
+restInTurn(it).each([9, 12, 14])(
+  'a cluster that serves nobody until %i s is not blamed for its reads',
+  async (seconds) => {
+    const slow = spoiled(({ f }, answer, { clock }) => {
+      if (clock.nowUs() < 1_000_000 || clock.nowUs() > seconds * 1_000_000) return answer;
+      return { type: f === 'read' ? 'fail' : 'info', error: 'busy', node: 'n1' };
+    });
+    const options = run(['reads'], { recoveryMs: 30_000 });
+    const nemeses = options.nemeses.map((each) => ({ ...each, options: { ...each.options, interval: '500ms' } }));
+    const result = await played({ ...options, nemeses }, undefined, slow);
+    expect(result.record.counts.fail).toBeGreaterThan(50);
+    expect(findingsOf(result)).toEqual([]);
+  },
+);
 
-it('failed reads of keys that nobody has written are not taken for that bug', async () => {
+inTurn(it)('failed reads of keys that nobody has written are not taken for that bug', async () => {
   const strict = spoiled(({ f }, answer) =>
     f === 'read' && answer.type === 'ok' && answer.value === null ? { type: 'fail', error: 'no such key' } : answer,
   );

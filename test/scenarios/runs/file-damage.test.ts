@@ -5,6 +5,7 @@ import { simBackend } from '../../../src/guests/sim-backend.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -27,7 +28,7 @@ async function runWith(damage: string) {
   return { checks, events, losses: events.join().match(/[1-9]\d* unsynced bytes lost/g) ?? [] };
 }
 
-it('the reference Raft recovers from reordered writes and torn sectors', async () => {
+inTurn(it)('the reference Raft recovers from reordered writes and torn sectors', async () => {
   const [plain, damaged] = [await runWith('none'), await runWith('all')];
   expect(damaged.losses.length).toBeGreaterThan(0);
   expect(damaged.losses).not.toEqual(plain.losses);

@@ -4,6 +4,7 @@ import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/index.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
+import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(undefined);
 const raft = all.systems.get('raft') as System;
@@ -48,7 +49,7 @@ describe('the final reads of guests', () => {
     expect((await run(optionsToRepeat(record))).streamHash).toBe(record.streamHash);
   });
 
-  it('stay with that node if a run is repeated in which they did', async () => {
+  inTurn(it)('stay with that node if a run is repeated in which they did', async () => {
     const stored = await run({ ...options, pacesFinalReads: false });
     expect([stored.verdict, stored.durationUs > 10e6]).toEqual(['valid', true]);
     expect((await run(optionsToRepeat(stored))).streamHash).toBe(stored.streamHash);

@@ -8,6 +8,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const { signal } = new AbortController();
@@ -54,15 +55,15 @@ describe('a disk that becomes full', () => {
     return `${verdict} ${error?.code}`;
   };
 
-  it('makes a run of a correct system unknown', async () => {
+  inTurn(it)('makes a run of a correct system unknown', async () => {
     expect(await endings(run('log'), sized(3, 1))).toEqual(['no-space', 'unknown no-space']);
   });
 
-  it('hides no violation of a run that has begun', async () => {
+  inTurn(it)('hides no violation of a run that has begun', async () => {
     expect(await endings(run('follower'), sized(3, 1))).toEqual(['no-space', 'invalid no-space']);
   });
 
-  it('hides no violation of a hunt that has begun', async () => {
+  inTurn(it)('hides no violation of a hunt that has begun', async () => {
     const found = await endings(
       async (store) => {
         const environment = { catalogue, store, signal, pool: new RunPool(0, catalogue), runs: 2, failFast: true };

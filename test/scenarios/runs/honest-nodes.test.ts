@@ -39,7 +39,7 @@ async function betrayed(args: string, traitor: string, against: string[], store?
 
 const checkOf = ({ checks }: RunRecord, name: string) => checks.find(({ checker }) => checker === name);
 
-it('honest nodes that twins have split are caught by their digests while the twins run', async () => {
+inTurn(it)('honest nodes that twins have split are caught by their digests while the twins run', async () => {
   const { record, events } = await betrayed('2', 'n0', ['n1']);
   const [anomaly] = checkOf(record, 'reported-status')?.anomalies ?? [];
   const heal = events.find((event) => event.kind === 'fault' && event.phase === 'heal');
@@ -56,20 +56,23 @@ inTurn(it)("a twin's crash is marked", async () => {
   });
 });
 
-it("a traitor's crash is excused, the others are still judged, and the stored run is judged the same", async () => {
-  const folder = temporaryFolder();
-  const { record } = await betrayed('3 n3', 'n3', [], new ResultsStore(folder));
-  expect(checkOf(record, 'crashes')).toMatchObject({ verdict: 'valid', facts: { excused: 1 } });
-  expect(checkOf(record, 'at-rest')?.summary).toContain('all 3 honest nodes were up');
-  // Nobody reached the twin.
-  expect(checkOf(record, 'evidence')?.summary).toContain('no evidence about traitors');
-  const { checks } = await checkRecordedRun(recordedFile(join(folder, record.id, HISTORY_FILE)), {
-    catalogue,
-    budgetMs: 1000,
-  });
-  for (const name of ['crashes', 'reported-status', 'at-rest'])
-    expect(checks.find(({ checker }) => checker === name)?.summary).toBe(checkOf(record, name)?.summary);
-});
+inTurn(it)(
+  "a traitor's crash is excused, the others are still judged, and the stored run is judged the same",
+  async () => {
+    const folder = temporaryFolder();
+    const { record } = await betrayed('3 n3', 'n3', [], new ResultsStore(folder));
+    expect(checkOf(record, 'crashes')).toMatchObject({ verdict: 'valid', facts: { excused: 1 } });
+    expect(checkOf(record, 'at-rest')?.summary).toContain('all 3 honest nodes were up');
+    // Nobody reached the twin.
+    expect(checkOf(record, 'evidence')?.summary).toContain('no evidence about traitors');
+    const { checks } = await checkRecordedRun(recordedFile(join(folder, record.id, HISTORY_FILE)), {
+      catalogue,
+      budgetMs: 1000,
+    });
+    for (const name of ['crashes', 'reported-status', 'at-rest'])
+      expect(checks.find(({ checker }) => checker === name)?.summary).toBe(checkOf(record, name)?.summary);
+  },
+);
 
 inTurn(it)('the crash of an honest node beside a traitor is a violation', async () => {
   expect(checkOf((await betrayed('3 n2', 'n3', [])).record, 'crashes')?.verdict).toBe('invalid');

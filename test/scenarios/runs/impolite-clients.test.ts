@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../../src/consensus/mutants/pbft.js';
 import { RAFT_MUTANTS } from '../../../src/consensus/mutants/raft.js';
 import { runHint, violated } from '../../support/mutants.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const NAMES = [
@@ -11,7 +12,7 @@ const NAMES = [
   'client-empty-value-is-none',
 ];
 
-it.for(RAFT_MUTANTS.filter(({ name }) => NAMES.includes(name)))(
+inTurn(it).for(RAFT_MUTANTS.filter(({ name }) => NAMES.includes(name)))(
   'clients see $name, and nothing wrong in the correct Raft',
   async (mutant) => {
     expect(violated(await runHint(catalogue, 'raft', mutant, 1))).toContain('linearizability');
@@ -19,9 +20,12 @@ it.for(RAFT_MUTANTS.filter(({ name }) => NAMES.includes(name)))(
   },
 );
 
-it('clients of PBFT see a wrong answer to a late duplicate, and nothing wrong in the correct PBFT', async () => {
-  const mutant = PBFT_MUTANTS.find(({ name }) => name === 'pbft-old-request-gets-latest-reply');
-  if (mutant === undefined) throw new Error('no such mutant');
-  expect(violated(await runHint(catalogue, 'pbft', mutant, 1))).toContain('linearizability');
-  expect(violated(await runHint(catalogue, 'pbft', mutant, 1, 'correct'))).toEqual([]);
-});
+inTurn(it)(
+  'clients of PBFT see a wrong answer to a late duplicate, and nothing wrong in the correct PBFT',
+  async () => {
+    const mutant = PBFT_MUTANTS.find(({ name }) => name === 'pbft-old-request-gets-latest-reply');
+    if (mutant === undefined) throw new Error('no such mutant');
+    expect(violated(await runHint(catalogue, 'pbft', mutant, 1))).toContain('linearizability');
+    expect(violated(await runHint(catalogue, 'pbft', mutant, 1, 'correct'))).toEqual([]);
+  },
+);

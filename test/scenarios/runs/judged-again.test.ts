@@ -6,6 +6,7 @@ import { check, ResultsStore, run } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeTraceEvent } from '../../../src/core/history/trace-codec.js';
 import { allLinks } from '../../../src/core/ports/faults.js';
+import { inTurn } from '../../support/turns.js';
 
 async function storedRun(options: Parameters<typeof run>[0]): Promise<{ folder: string; verdict: string }> {
   const store = new ResultsStore(mkdtempSync(join(tmpdir(), 'assay-again-')));
@@ -26,20 +27,23 @@ async function withSnapshots(system: string) {
 }
 
 describe('a trace that is written twice, as one from Docker is,', () => {
-  it.each(['raft', 'parallel-raft', 'multiraft'])('keeps the sizes of the snapshots of %s', async (system) => {
+  inTurn(it).each(['raft', 'parallel-raft', 'multiraft'])('keeps the sizes of the snapshots of %s', async (system) => {
     const lines = (await withSnapshots(system)).trace.trimEnd().split('\n');
     expect(lines.filter((line) => encodeTraceEvent(JSON.parse(line)) !== line)).toEqual([]);
   });
 
-  it('is valid as earlier releases stored it, with the size of the size, but not with any other size', async () => {
-    const { folder, trace, rewrite } = await withSnapshots('raft');
-    const sized = (size: (text: string) => number) =>
-      trace.replace(/(?<="data":")\d+ characters/g, (text) => `${size(text)} characters`);
-    rewrite(sized((text) => text.length));
-    expect((await check(folder)).verdict).toBe('valid');
-    rewrite(sized((text) => Number.parseInt(text, 10) + 1));
-    expect((await check(folder)).verdict).toBe('invalid');
-  });
+  inTurn(it)(
+    'is valid as earlier releases stored it, with the size of the size, but not with any other size',
+    async () => {
+      const { folder, trace, rewrite } = await withSnapshots('raft');
+      const sized = (size: (text: string) => number) =>
+        trace.replace(/(?<="data":")\d+ characters/g, (text) => `${size(text)} characters`);
+      rewrite(sized((text) => text.length));
+      expect((await check(folder)).verdict).toBe('valid');
+      rewrite(sized((text) => Number.parseInt(text, 10) + 1));
+      expect((await check(folder)).verdict).toBe('invalid');
+    },
+  );
 });
 
 it('a cluster that the harness left without a quorum is not blamed when its run is judged again', async () => {

@@ -33,7 +33,7 @@ function summaryOf({ checks }: RunRecord, name: string): string | undefined {
 }
 
 describe('a fault that outlasts the time limits of the harness', () => {
-  it('does not make the correct Raft invalid while a node is being replaced', async () => {
+  inTurn(it)('does not make the correct Raft invalid while a node is being replaced', async () => {
     const nemeses =
       'membership:change=replace,duration=4s,interval=1s,partition:shape=isolate-all,duration=70s,interval=3s';
     const record = await run({
@@ -46,7 +46,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
     expect(record.verdict).toBe('valid');
   });
 
-  it.each<[string, Timed]>([
+  inTurn(it).each<[string, Timed]>([
     ['a removal', [3, 4, REPLACE]],
     ['an addition', [1, 3, REPLACE]],
     ['a transfer', [3, 4, { kind: 'transfer-leadership', nodes: ['n3'] }]],
@@ -66,7 +66,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
     expect(record.verdict).toBe('valid');
   });
 
-  it('does not hide that the leader never brings an added node up to date', async () => {
+  inTurn(it)('does not hide that the leader never brings an added node up to date', async () => {
     const faults: Timed[] = [
       // Replace a follower, because the bug shows only while the same leader stays.
       [1, 3, { ...REPLACE, nodes: ['n1'] }],
@@ -77,7 +77,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
 });
 
 describe('a fault that is never healed', () => {
-  it('makes the harness give up an addition: the node keeps its data, and the result says so', async () => {
+  inTurn(it)('makes the harness give up an addition: the node keeps its data, and the result says so', async () => {
     const record = await played([
       [1, 3, REPLACE],
       [2, null, ISOLATE_ALL],

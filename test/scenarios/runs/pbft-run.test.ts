@@ -27,7 +27,7 @@ async function run(given: Partial<RunOptions>): Promise<RunRecord> {
   });
 }
 
-restInTurn(it, 2).each<[string, Partial<RunOptions>]>([
+restInTurn(it).each<[string, Partial<RunOptions>]>([
   ['with signatures', {}],
   ['with MAC vectors and reads from a quorum', { systemOptions: { authentication: 'macs', reads: 'read-only' } }],
   ['of seven replicas, with appends to lists', { nodes: 7, workload: 'append' }],

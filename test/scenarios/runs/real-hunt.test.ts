@@ -14,8 +14,11 @@ import { ResultsStore } from '../../../src/results/store/results.js';
 import { hasSequences } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { temporaryFolder } from '../../support/program.js';
 import { inTurn } from '../../support/turns.js';
+
+ignoreMachineLoad();
 
 const all = await loadCatalogue('.');
 
@@ -66,7 +69,7 @@ describe('a hunt in real time', () => {
     expect(runs).toEqual([]);
   });
 
-  it('measures the servers first, and draws sequences and limits that suit them', async () => {
+  inTurn(it)('measures the servers first, and draws sequences and limits that suit them', async () => {
     const limitsMs: (number | undefined)[] = [];
     const start: Backend['start'] = (options) => {
       limitsMs.push(options.startTimeoutMs);

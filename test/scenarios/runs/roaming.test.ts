@@ -1,6 +1,7 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
 import { performHunted } from '../../support/campaign-runs.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -17,7 +18,7 @@ async function seenBy(options: Record<string, string>): Promise<number> {
   return seen;
 }
 
-it('roaming clients notice the stale reads of a deposed leader, which others mostly miss', async () => {
+inTurn(it)('roaming clients notice the stale reads of a deposed leader, which others mostly miss', async () => {
   expect(await seenBy({ mutant: 'read-leader-local', roaming: 'true' })).toBeGreaterThan(3);
   expect(await seenBy({ mutant: 'read-leader-local' })).toBeLessThan(3);
   expect(await seenBy({ roaming: 'true' })).toBe(0);

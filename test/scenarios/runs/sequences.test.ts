@@ -6,7 +6,11 @@ import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { spansOf } from '../../support/fault-spans.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
+import { restInTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
+
+ignoreMachineLoad();
 
 const catalogue = await loadCatalogue('.');
 
@@ -61,7 +65,7 @@ describe('a sequence of faults', () => {
     expect(Math.round((untilUs - fromUs) / 1e6)).toBe(2);
   });
 
-  it.each(['register', 'set', 'list-append'])(
+  restInTurn(it).each(['register', 'set', 'list-append'])(
     'has its own keys of %s, and all are read at the end',
     async (workload) => {
       const { record, events, spans } = await runWith(`${PAUSE_CUT_RESUME},${PAUSE_CUT_RESUME}`, {

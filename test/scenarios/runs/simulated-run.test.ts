@@ -13,7 +13,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import type { Progress } from '../../../src/run/record/progress.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 let folder: string;
 beforeEach(() => {
@@ -49,12 +49,15 @@ describe('a run in the simulator', () => {
     expect(other.streamHash).not.toBe(first.streamHash);
   });
 
-  it.each(['raft', 'pbft', 'multiraft'])('of %s has the report that its files alone give', async (system) => {
-    const path = join(folder, (await run({ system, timeLimitMs: 8000, rate: 20 })).id);
-    expect(readFileSync(join(path, 'report.html'), 'utf8') === (await renderHtml(path))).toBe(true);
-  });
+  restInTurn(it).each(['raft', 'pbft', 'multiraft'])(
+    'of %s has the report that its files alone give',
+    async (system) => {
+      const path = join(folder, (await run({ system, timeLimitMs: 8000, rate: 20 })).id);
+      expect(readFileSync(join(path, 'report.html'), 'utf8') === (await renderHtml(path))).toBe(true);
+    },
+  );
 
-  it('can be checked again from its files, with the same verdicts for history and trace', async () => {
+  inTurn(it)('can be checked again from its files, with the same verdicts for history and trace', async () => {
     const record = await run({ systemOptions: { mutant: 'persist-nothing' } });
     expect(record.verdict).toBe('invalid');
     const checked = await checkFile(join(folder, record.id), {
@@ -66,18 +69,21 @@ describe('a run in the simulator', () => {
     expect(checked.notes).toEqual(['not checked again: evidence (valid in the run)']);
   });
 
-  it('whose report cannot be written is still invalid if there is a violation, and otherwise unknown', async () => {
-    const inTheWay = ({ phase }: Progress) => {
-      if (phase !== 'reporting') return;
-      const [name = 'no run'] = new ResultsStore(folder).names().slice(-1);
-      mkdirSync(join(folder, name, 'report.html'), { recursive: true });
-    };
-    const invalid = await run({ systemOptions: { reads: 'follower' } }, false, inTheWay);
-    expect(invalid).toMatchObject({ verdict: 'invalid', error: { code: 'harness' } });
-    expect(await run({ seed: 5 }, false, inTheWay)).toMatchObject({ verdict: 'unknown', error: { code: 'harness' } });
-  });
+  inTurn(it)(
+    'whose report cannot be written is still invalid if there is a violation, and otherwise unknown',
+    async () => {
+      const inTheWay = ({ phase }: Progress) => {
+        if (phase !== 'reporting') return;
+        const [name = 'no run'] = new ResultsStore(folder).names().slice(-1);
+        mkdirSync(join(folder, name, 'report.html'), { recursive: true });
+      };
+      const invalid = await run({ systemOptions: { reads: 'follower' } }, false, inTheWay);
+      expect(invalid).toMatchObject({ verdict: 'invalid', error: { code: 'harness' } });
+      expect(await run({ seed: 5 }, false, inTheWay)).toMatchObject({ verdict: 'unknown', error: { code: 'harness' } });
+    },
+  );
 
-  it('of a campaign keeps its trace only if it is not valid', async () => {
+  inTurn(it)('of a campaign keeps its trace only if it is not valid', async () => {
     const valid = await run({}, true);
     expect(existsSync(traceOf(valid))).toBe(false);
     const checked = await checkFile(join(folder, valid.id), {

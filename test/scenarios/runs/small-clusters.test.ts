@@ -5,6 +5,7 @@ import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const environment = { catalogue, signal: new AbortController().signal, onProgress: () => {} };
@@ -15,7 +16,7 @@ function optionsOf(nodes: number, names: string, more: Partial<RunOptions> = {})
 }
 
 describe('a cluster that cannot serve under its faults', () => {
-  it.each([
+  restInTurn(it).each([
     [1, RUN_DEFAULTS.nemeses, ['kill', 'pause']],
     [1, 'power:target=all', ['power']],
     [2, RUN_DEFAULTS.nemeses, ['cut', 'kill', 'pause']],
@@ -26,7 +27,7 @@ describe('a cluster that cannot serve under its faults', () => {
     expect([verdict, Object.keys(counts.faults).sort()]).toEqual(['valid', kinds]);
   });
 
-  it('gets a pause between the rounds of different nemeses', async () => {
+  inTurn(it)('gets a pause between the rounds of different nemeses', async () => {
     const faults: FaultEvent[] = [];
     const onEvent = (event: { kind: string }) => void (event.kind === 'fault' && faults.push(event as FaultEvent));
     await executeRun(optionsOf(1, 'kill,power'), { ...environment, onEvent });

@@ -5,6 +5,7 @@ import { run } from '../../../src/library.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const FAST = { interval: '400ms', duration: '600ms' };
 
@@ -78,7 +79,7 @@ describe('the events of a seed stay the same', () => {
     expect(record.streamHash?.slice(0, 16)).toBe(hash);
   });
 
-  it.each(WITH_FEATURES)('with %s', async (_, specs, more, hash) => {
+  restInTurn(it).each(WITH_FEATURES)('with %s', async (_, specs, more, hash) => {
     const nemeses = parsePluginSpecs('nemesis', specs);
     const options = { system: 'raft', nodes: 3, nemeses, seed: 1, timeLimitMs: 2000, rate: 20, ...more };
     expect((await run(options, { hashed: true })).streamHash?.slice(0, 16)).toBe(hash);
@@ -97,7 +98,7 @@ describe('the events of a seed stay the same', () => {
     expect(record.streamHash?.slice(0, 16)).toBe('fc8b01cddc28b540');
   });
 
-  it('where one more `await` in the injection of a fault would move its end', async () => {
+  inTurn(it)('where one more `await` in the injection of a fault would move its end', async () => {
     const nemeses = ['packet', 'partition', 'pause', 'kill'].map((name) => ({ name, options: {} }));
     const record = await run({ system: 'raft', nemeses, seed: 1, timeLimitMs: 6000 }, { hashed: true });
     expect(record.streamHash?.slice(0, 16)).toBe('175a7425631c7abe');

@@ -5,7 +5,7 @@ import { mostHitBy } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 import { CATALOGUE, played } from './played.js';
 
 const STEP = { after: 'leader', until: 'next', duration: '1ms', interval: '1ms' };
@@ -76,7 +76,7 @@ it('a sequence ends and says so if no node without a fault leads', async () => {
   );
 });
 
-restInTurn(it).each(['repl-skip-prevterm-check', 'elect-log-check-index-only', 'elect-no-uptodate-check'])(
+inTurn(it).each(['repl-skip-prevterm-check', 'elect-log-check-index-only', 'elect-no-uptodate-check'])(
   'clients see %s without a trace',
   async (mutant) => {
     const steps = [CUT, CUT, LAGGARDS, CUT, CUT, CUT, CUT];

@@ -9,7 +9,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { nightly, sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(undefined);
 
@@ -31,7 +31,7 @@ const byzantine = (options: Record<string, unknown> = {}) => ({ name: 'byzantine
 
 describe('f traitors', () => {
   // Every behaviour also has tests without a whole run, in `unit/consensus/pbft`.
-  restInTurn(it).each(sized<readonly string[]>(['equivocate', 'bad-new-view'], BEHAVIOURS))(
+  inTurn(it).each(sized<readonly string[]>(['equivocate', 'bad-new-view'], BEHAVIOURS))(
     '%s: violate the protocol, but no property is violated',
     async (behaviour) => {
       // Kill the leader too, because some behaviours only act during a view change.
@@ -65,7 +65,7 @@ describe('f traitors', () => {
 });
 
 describe('f+1 traitors', () => {
-  it('that act together violate a property, which is found', async () => {
+  inTurn(it)('that act together violate a property, which is found', async () => {
     const record = await run({ nemeses: [byzantine({ behaviour: 'collude', traitors: 'f+1' })], seed: 3 });
     expect(record.verdict, record.narrative.join(' ')).toBe('invalid');
   });
@@ -102,28 +102,34 @@ inTurn(it)(
   },
 );
 
-it('a run waits for a node that is behind, even if clients ask for a new kind of operation after the recovery', async () => {
-  const record = await run({
-    systemOptions: {
-      viewChangeTimeoutMs: 667,
-      statusMs: 191,
-      batchIntervalMs: 50,
-      checkpointInterval: 1,
-      logWindow: 4,
-      batchRequests: 2,
-      batchesInFlight: 2,
-    },
-    workload: 'transfer',
-    nemeses: [
-      byzantine({ behaviour: 'fuzz', duration: '20s', interval: '2ms' }),
-      { name: 'partition', options: { shape: 'isolate-leader', duration: '1227ms', interval: '214ms' } },
-      { name: 'packet', options: { kind: 'loss', links: 'all', probability: 0.27, duration: '20s', interval: '20ms' } },
-    ],
-    timeLimitMs: 5764,
-    recoveryMs: 40_000,
-    concurrency: 4,
-    rate: 12,
-    seed: 11_030,
-  });
-  expect(record.checks.find(({ checker }) => checker === 'catch-up')?.summary).toMatch(/every honest node reached/);
-});
+inTurn(it)(
+  'a run waits for a node that is behind, even if clients ask for a new kind of operation after the recovery',
+  async () => {
+    const record = await run({
+      systemOptions: {
+        viewChangeTimeoutMs: 667,
+        statusMs: 191,
+        batchIntervalMs: 50,
+        checkpointInterval: 1,
+        logWindow: 4,
+        batchRequests: 2,
+        batchesInFlight: 2,
+      },
+      workload: 'transfer',
+      nemeses: [
+        byzantine({ behaviour: 'fuzz', duration: '20s', interval: '2ms' }),
+        { name: 'partition', options: { shape: 'isolate-leader', duration: '1227ms', interval: '214ms' } },
+        {
+          name: 'packet',
+          options: { kind: 'loss', links: 'all', probability: 0.27, duration: '20s', interval: '20ms' },
+        },
+      ],
+      timeLimitMs: 5764,
+      recoveryMs: 40_000,
+      concurrency: 4,
+      rate: 12,
+      seed: 11_030,
+    });
+    expect(record.checks.find(({ checker }) => checker === 'catch-up')?.summary).toMatch(/every honest node reached/);
+  },
+);

@@ -152,7 +152,7 @@ const LEVELS = ['strict-serializable', 'strong-session-serializable', 'snapshot-
 
 describe.each(WORKLOADS)('workload %s', (workload) => {
   // Except at night, each workload gets one level, a different one each, so that all levels are tried.
-  it.each(
+  inTurn(it).each(
     sized(
       LEVELS.filter((_, at) => WORKLOADS[at] === workload),
       [...LEVELS],
@@ -184,7 +184,7 @@ describe.each(WORKLOADS)('workload %s', (workload) => {
 });
 
 describe('a planted bug', () => {
-  restInTurn(it, 2).each([
+  restInTurn(it).each([
     ['list-append', 'transactions that others interrupt', inSteps, 'G-single'],
     ['rw-register', 'stale snapshots', stale, 'G-single-realtime'],
     ['rw-register', 'transactions that others interrupt', inSteps, 'G-single'],

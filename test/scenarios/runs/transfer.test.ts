@@ -48,7 +48,7 @@ describe('transfers between accounts, under all nemeses at once,', () => {
     expectSound(await run(seed, { system: 'pbft', nodes: 4 }));
   });
 
-  it.for(sized(['session-no-dedup'], ['session-no-dedup', 'session-dedup-only-on-leader']))(
+  inTurn(it).for(sized(['session-no-dedup'], ['session-no-dedup', 'session-dedup-only-on-leader']))(
     'Raft with the bug %s executes some twice, and both checkers find it',
     async (mutant) => {
       const records = await Promise.all(

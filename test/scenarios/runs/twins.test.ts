@@ -54,29 +54,32 @@ async function watched(options: RunOptions) {
 
 const SPLIT = 'byzantine:nodes=n0,cut=true,duration=1s';
 
-it('a twin meets the cluster and splits it before the first operation, and its schedule shows the same violation', async () => {
-  const { record, events, injected, totalsUs } = await watched(store(SPLIT));
-  const twins = injected.flatMap(({ fault, timeUs }) => (fault.kind === 'byzantine' ? [{ ...fault, timeUs }] : []));
-  const invokedUs = events.flatMap(({ kind, timeUs }) => (kind === 'invoke' ? [timeUs] : []));
-  expect(twins[0]?.against).toEqual(['n1', 'n2', 'n3']);
-  expect(twins[1]?.against.length).toBeLessThan(3);
-  expect(invokedUs[0]).toBeGreaterThan(twins[1]?.timeUs ?? Infinity);
-  // The wait was longer than the time limit, and took nothing from it.
-  expect(record.counts.ok).toBeGreaterThan(10);
-  expect(totalsUs.at(-1)).toBeGreaterThan(2_000_000);
-  // The meeting is no fault that could have been confirmed.
-  expect(record.counts.faults.byzantine?.injected).toBe(twins.filter(({ against }) => against.length < 3).length);
-  expect(leadOf(record).join(' ')).not.toContain('may be the cause');
+inTurn(it)(
+  'a twin meets the cluster and splits it before the first operation, and its schedule shows the same violation',
+  async () => {
+    const { record, events, injected, totalsUs } = await watched(store(SPLIT));
+    const twins = injected.flatMap(({ fault, timeUs }) => (fault.kind === 'byzantine' ? [{ ...fault, timeUs }] : []));
+    const invokedUs = events.flatMap(({ kind, timeUs }) => (kind === 'invoke' ? [timeUs] : []));
+    expect(twins[0]?.against).toEqual(['n1', 'n2', 'n3']);
+    expect(twins[1]?.against.length).toBeLessThan(3);
+    expect(invokedUs[0]).toBeGreaterThan(twins[1]?.timeUs ?? Infinity);
+    // The wait was longer than the time limit, and took nothing from it.
+    expect(record.counts.ok).toBeGreaterThan(10);
+    expect(totalsUs.at(-1)).toBeGreaterThan(2_000_000);
+    // The meeting is no fault that could have been confirmed.
+    expect(record.counts.faults.byzantine?.injected).toBe(twins.filter(({ against }) => against.length < 3).length);
+    expect(leadOf(record).join(' ')).not.toContain('may be the cause');
 
-  const recorder = new ScheduleRecorder();
-  for (const event of events) recorder.observe(event);
-  const failure = firstFailureOf(record);
-  if (!failure) throw new Error('the twins split nothing');
-  const again = await watched(recorder.scheduled(record.options, failure));
-  const answers = (all: RunEvent[]) => all.filter(({ kind }) => kind === 'ok').slice(0, 20);
-  expect(answers(again.events)).toEqual(answers(events));
-  expect(showsFailure(again.record, failure)).toBe(true);
-});
+    const recorder = new ScheduleRecorder();
+    for (const event of events) recorder.observe(event);
+    const failure = firstFailureOf(record);
+    if (!failure) throw new Error('the twins split nothing');
+    const again = await watched(recorder.scheduled(record.options, failure));
+    const answers = (all: RunEvent[]) => all.filter(({ kind }) => kind === 'ok').slice(0, 20);
+    expect(answers(again.events)).toEqual(answers(events));
+    expect(showsFailure(again.record, failure)).toBe(true);
+  },
+);
 
 it("a replay's decisive moment names the twin", () => {
   const course = new Course();
@@ -112,17 +115,20 @@ inTurn(it)('a violation says so if the system has not promised to tolerate its t
 
 const KILLS = 'kill:target=all,duration=50ms,interval=100ms';
 
-it('with a limit, crashes strike only the traitor, which is chosen first, and the run counts the rest', async () => {
-  const nemeses = `${KILLS},byzantine:nodes=n2,start=copy,duration=100ms,interval=600ms`;
-  const { record, struck } = await watched(store(nemeses, { mostFaulty: 1 }));
-  expect([struck('byzantine'), struck('kill')]).toEqual([['n2'], ['n2']]);
-  expect(record.facts.notTested).toContain(
-    `traitors and crashes on more than 1 node in a run (a fault skipped another node ${record.counts.spared} times)`,
-  );
-  expect(record.replay).toContain('--most-faulty 1');
-});
+inTurn(it)(
+  'with a limit, crashes strike only the traitor, which is chosen first, and the run counts the rest',
+  async () => {
+    const nemeses = `${KILLS},byzantine:nodes=n2,start=copy,duration=100ms,interval=600ms`;
+    const { record, struck } = await watched(store(nemeses, { mostFaulty: 1 }));
+    expect([struck('byzantine'), struck('kill')]).toEqual([['n2'], ['n2']]);
+    expect(record.facts.notTested).toContain(
+      `traitors and crashes on more than 1 node in a run (a fault skipped another node ${record.counts.spared} times)`,
+    );
+    expect(record.replay).toContain('--most-faulty 1');
+  },
+);
 
-it("a user's own kill of all nodes is not limited, but a default nemesis is", async () => {
+inTurn(it)("a user's own kill of all nodes is not limited, but a default nemesis is", async () => {
   const own = store(KILLS, { timeLimitMs: 200 });
   expect((await watched(own)).struck('kill')).toHaveLength(4);
   const nemeses = own.nemeses.map((each) => ({ ...each, ifPossible: true }));

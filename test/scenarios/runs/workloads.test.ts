@@ -8,7 +8,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import raft from '../../../src/systems/raft.js';
 import { sized } from '../../support/nightly.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const STORE = [...raft.offers, 'add', 'enqueue', 'dequeue', 'increment', 'generate'];
 const NEW_WORKLOADS = ['set', 'queue', 'counter', 'unique-ids'];
@@ -71,7 +71,7 @@ const judged = ({ checks, error }: RunRecord) =>
 
 describe.each([...NEW_WORKLOADS, 'register', 'append'])('a workload', (workload) => {
   // mutants/harness/checkers.test.ts has the checkers of `linearizable` at every commit.
-  restInTurn(it, 2).each(['sequential', 'eventual', 'linearizable'] as const)(
+  restInTurn(it).each(['sequential', 'eventual', 'linearizable'] as const)(
     `${workload} is valid on a correct cluster that promises to be %s, and invalid if updates are forgotten`,
     async (promises) => {
       const good = await run(correct, { workload, promises });
@@ -101,7 +101,7 @@ describe('workload register', () => {
 });
 
 describe('a register that promises less than linearizability', () => {
-  it.each(['sequential', 'eventual'] as const)('may not lose all writes: %s', async (promises) => {
+  inTurn(it).each(['sequential', 'eventual'] as const)('may not lose all writes: %s', async (promises) => {
     const amnesiac: System = {
       ...correct,
       offers: ['read', 'write'],
@@ -120,14 +120,15 @@ describe('a register that promises less than linearizability', () => {
 });
 
 describe('reads from any follower', () => {
-  restInTurn(it, 2).each(
-    sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']),
-  )('violate linearizability, but not eventual consistency: %s', async (workload) => {
-    const strict = await run(correct, { workload, reads: 'follower' });
-    expect(strict.verdict, judged(strict)).toBe('invalid');
-    const lax = await run(correct, { workload, reads: 'follower', promises: 'eventual' });
-    expect(lax.verdict, judged(lax)).toBe('valid');
-  });
+  restInTurn(it).each(sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']))(
+    'violate linearizability, but not eventual consistency: %s',
+    async (workload) => {
+      const strict = await run(correct, { workload, reads: 'follower' });
+      expect(strict.verdict, judged(strict)).toBe('invalid');
+      const lax = await run(correct, { workload, reads: 'follower', promises: 'eventual' });
+      expect(lax.verdict, judged(lax)).toBe('valid');
+    },
+  );
 
   it('violate sequential consistency, because a client does not see its own write', async () => {
     const record = await run(correct, { workload: 'register', reads: 'follower', promises: 'sequential' });

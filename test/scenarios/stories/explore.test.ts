@@ -69,7 +69,7 @@ describe('an exploration', () => {
     expect(runs.valid).toBeGreaterThan(100);
   });
 
-  it('is unknown if it ends before it has tried them all', async () => {
+  inTurn(it)('is unknown if it ends before it has tried them all', async () => {
     expect(await explored({ faults: 1, runs: 5 })).toMatchObject({ verdict: 'unknown', runs: { valid: 5 } });
   });
 

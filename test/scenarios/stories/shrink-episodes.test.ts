@@ -8,6 +8,7 @@ import type { RunOptions } from '../../../src/results/store/run-record.js';
 import type { Failure } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { inTurn } from '../../support/turns.js';
 
 // The reference stands in for a server here, because it plays the same episodes at a small part of the cost.
 
@@ -47,29 +48,35 @@ async function shrunk(mutant: string, failure: Failure, faults: RunOptions['neme
   return { steps, best: best ?? expect.unreachable('no schedule fails') };
 }
 
-it('a run of episodes shrinks to its failing one in the first try, and that fails with other timeouts too', async () => {
-  const failure = { rule: 'LogSurvivesRestart', checker: 'raft-safety' };
-  const { steps, best } = await shrunk('persist-ignores-failed-write', failure, [CUT, CUT, FULL, CUT]);
-  expect(steps[0]?.slice(0, 2)).toEqual(['the failing episode alone', 1]);
-  expect(best.options.schedule.faults).toMatchObject([{ fault: { kind: 'disk-full' } }]);
-  const isRobust = (run: RunOptions) => new Tries('sim', failure, UNLIMITED, environment).isRobust(run);
-  expect(await isRobust(withLeaders(best))).toBe(true);
-  expect(await isRobust({ ...withLeaders(best), systemOptions: {} })).toBe(false);
-});
+inTurn(it)(
+  'a run of episodes shrinks to its failing one in the first try, and that fails with other timeouts too',
+  async () => {
+    const failure = { rule: 'LogSurvivesRestart', checker: 'raft-safety' };
+    const { steps, best } = await shrunk('persist-ignores-failed-write', failure, [CUT, CUT, FULL, CUT]);
+    expect(steps[0]?.slice(0, 2)).toEqual(['the failing episode alone', 1]);
+    expect(best.options.schedule.faults).toMatchObject([{ fault: { kind: 'disk-full' } }]);
+    const isRobust = (run: RunOptions) => new Tries('sim', failure, UNLIMITED, environment).isRobust(run);
+    expect(await isRobust(withLeaders(best))).toBe(true);
+    expect(await isRobust({ ...withLeaders(best), systemOptions: {} })).toBe(false);
+  },
+);
 
-it('the tries of a stuck cluster wait only briefly for it, and the last one as long as the run did', async () => {
-  const failure = { rule: 'not-recovered', checker: 'availability' };
-  const waits = { recoveryMs: 33_000, operationTimeoutMs: 1000, rate: 2 };
-  const { steps, best } = await shrunk('elect-identical-timeouts', failure, [KILL], waits);
-  expect(steps[0]?.[2]).toBe(2000);
-  expect(steps.at(-1)).toEqual(['the whole time for recovery', 1, 33_000]);
-  expect(best.record.story?.at(-1)).toContain('within 33.00 s');
-  const unconfirmed = { ...best, record: { ...best.record, options: { ...best.options, recoveryMs: 2000 } } };
-  expect(whyGivenUp(failure, best, undefined)).toBeUndefined();
-  expect(whyGivenUp(failure, unconfirmed, undefined)).toContain('the cluster got only 2.00 s to recover');
-});
+inTurn(it)(
+  'the tries of a stuck cluster wait only briefly for it, and the last one as long as the run did',
+  async () => {
+    const failure = { rule: 'not-recovered', checker: 'availability' };
+    const waits = { recoveryMs: 33_000, operationTimeoutMs: 1000, rate: 2 };
+    const { steps, best } = await shrunk('elect-identical-timeouts', failure, [KILL], waits);
+    expect(steps[0]?.[2]).toBe(2000);
+    expect(steps.at(-1)).toEqual(['the whole time for recovery', 1, 33_000]);
+    expect(best.record.story?.at(-1)).toContain('within 33.00 s');
+    const unconfirmed = { ...best, record: { ...best.record, options: { ...best.options, recoveryMs: 2000 } } };
+    expect(whyGivenUp(failure, best, undefined)).toBeUndefined();
+    expect(whyGivenUp(failure, unconfirmed, undefined)).toContain('the cluster got only 2.00 s to recover');
+  },
+);
 
-it('a try gives its run for another failure only if that is asked for', async () => {
+inTurn(it)('a try gives its run for another failure only if that is asked for', async () => {
   const [lost, stale] = ['lost-write', 'stale-read'].map((rule) => ({ rule, checker: 'linearizability' })) as [
     Failure,
     Failure,

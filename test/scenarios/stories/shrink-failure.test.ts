@@ -12,7 +12,11 @@ import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
+
+ignoreMachineLoad();
 
 const all = await loadCatalogue('.');
 const failure = { rule: 'LogSurvivesRestart', checker: 'raft-safety' };
@@ -54,7 +58,7 @@ function changing(optionsOf: (run: number, isStored: boolean) => Record<string, 
 const inRealTime = (backend: Backend): Backend => ({ ...backend, name: 'other', traits: REAL_TIME_TRAITS });
 
 describe('a failure that a campaign found', () => {
-  it('gets a run with simpler options and a schedule with its story, and nothing else is stored', async () => {
+  inTurn(it)('gets a run with simpler options and a schedule with its story, and nothing else is stored', async () => {
     const { found, store, shrink } = await foundOn(simBackend);
     const { smallest, story, headline } = await shrink();
     expect(smallest?.options.timeLimitMs).toBeLessThan(2000);
@@ -66,7 +70,7 @@ describe('a failure that a campaign found', () => {
     for (const id of store.names()) expect(firstFailureOf(await store.open(id).readRecord())).toMatchObject(failure);
   });
 
-  it.each([
+  restInTurn(it).each([
     ['the user has stopped the campaign', simBackend, { signal: AbortSignal.abort() }],
     ['the smaller runs fail only until they are stored', changing((run, kept) => (run > 0 && kept ? {} : BUG)), {}],
     ['no run in real time shows it again', inRealTime(changing((run) => (run > 0 ? {} : BUG))), {}],
@@ -100,12 +104,12 @@ describe('a failure that a campaign found', () => {
     expect([story?.runId, gaveUp]).toEqual([smallest?.runId, undefined]);
   });
 
-  it('keeps the trigger that it needs', async () => {
+  inTurn(it)('keeps the trigger that it needs', async () => {
     const { shrink } = await foundOn(simBackend);
     expect((await shrink({ tellsStory: false })).keptTriggers).toContain('disk-full');
   });
 
-  it('is not called shrunk if the time suffices only to repeat it', async () => {
+  inTurn(it)('is not called shrunk if the time suffices only to repeat it', async () => {
     const { found, store } = await foundOn(simBackend);
     const environment = { catalogue: all, store, signal: new AbortController().signal };
     const whole = await performTrial((await readFailingRun(store.open(found.id), failure)).scheduled, environment);
@@ -124,7 +128,7 @@ describe('a failure that a campaign found', () => {
     expect(await storyAfter(10)).toEqual([undefined, true]);
   });
 
-  it('stores the best run so far when the user stops the campaign', async () => {
+  inTurn(it)('stores the best run so far when the user stops the campaign', async () => {
     const stop = new AbortController();
     const { found, store, shrink } = await foundOn(
       changing((run) => {
@@ -138,7 +142,7 @@ describe('a failure that a campaign found', () => {
     expect(store.names()).toEqual([found.id, smallest?.runId].sort());
   });
 
-  it('keeps a run in real time that shows another violation on the way', async () => {
+  inTurn(it)('keeps a run in real time that shows another violation on the way', async () => {
     const backend = changing((run) => (run === 1 ? { mutant: 'persist-vote-not-durable' } : BUG));
     const { found, store, shrink } = await foundOn(inRealTime(backend));
     const { smallest, story } = await shrink();

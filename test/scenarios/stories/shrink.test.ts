@@ -15,10 +15,13 @@ import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { defineSystem } from '../../../src/systems/plugin/index.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { REGISTERS } from '../../support/short-adapters.js';
 import { inTurn } from '../../support/turns.js';
+
+ignoreMachineLoad();
 
 const catalogue = await loadCatalogue('.');
 const environment = { catalogue, signal: new AbortController().signal };
@@ -83,7 +86,7 @@ describe('the schedule of a simulated run', () => {
     return runs.map((events) => events.filter(({ timeUs }) => timeUs < 1000 * timeLimitMs));
   }
 
-  it.each(FAULT_KINDS.filter((kind) => kind !== 'transfer-leadership'))(
+  inTurn(it).each(FAULT_KINDS.filter((kind) => kind !== 'transfer-leadership'))(
     'can be stored, and repeats its faults, the steps of its nodes and their answers: %s',
     async (kind) => {
       const [original, repeated] = (await playedTwice(kind)).map((events) => ({
@@ -110,7 +113,7 @@ describe('the schedule of a simulated run', () => {
   });
 });
 
-it('operations that waited for a free process wait again, and get the same one', async () => {
+inTurn(it)('operations that waited for a free process wait again, and get the same one', async () => {
   const options = runOptions({ system: 'raft', nodes: 3, nemeses: briefly('partition'), timeLimitMs: 4000, rate: 400 });
   const operations = (events: RunEvent[]) => events.filter((event) => 'process' in event && event.timeUs < 4_000_000);
   const [original, repeated]: [RunEvent[], RunEvent[]] = [[], []];
@@ -185,7 +188,7 @@ describe('shrinking', () => {
     },
   );
 
-  it('stays on the other backend if the simulator shows nothing, and lessens faults and load', async () => {
+  inTurn(it)('stays on the other backend if the simulator shows nothing, and lessens faults and load', async () => {
     const other = withOther((options) => simBackend.start({ ...options, systemOptions }));
     const faults: ScheduledFault[] = [
       { fromUs: 0, untilUs: 100_000, nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } },
@@ -205,7 +208,7 @@ describe('shrinking', () => {
     ]);
   });
 
-  it('takes nodes out of a fault that the violation does not need', async () => {
+  inTurn(it)('takes nodes out of a fault that the violation does not need', async () => {
     const fault = { kind: 'disk-full', nodes: ['n1', 'n2', 'n3'] } as const;
     const faults: ScheduledFault[] = [{ fromUs: 100_000, untilUs: 400_000, nemesis: 'disk', fault }];
     const options = runOptions({ system: 'raft', systemOptions, nodes: 3, timeLimitMs: 600, rate: 20 });
@@ -216,7 +219,7 @@ describe('shrinking', () => {
     expect(told?.options.schedule?.faults).toMatchObject([{ fault: { nodes: [expect.any(String)] } }]);
   });
 
-  it('keeps no run whose story is longer than the one that it began with', async () => {
+  inTurn(it)('keeps no run whose story is longer than the one that it began with', async () => {
     const fault = { kind: 'disk-full', nodes: ['n1', 'n2', 'n3'] } as const;
     const faults: ScheduledFault[] = [{ fromUs: 100_000, untilUs: 400_000, nemesis: 'disk', fault }];
     const options = runOptions({ system: 'raft', systemOptions, nodes: 3, timeLimitMs: 600, rate: 20 });
@@ -244,7 +247,7 @@ describe('shrinking', () => {
     expect(simplest?.options.systemOptions).toEqual({ ...systemOptions, reads: 'log' });
   });
 
-  it('gives nothing for a schedule that breaks only another rule', async () => {
+  inTurn(it)('gives nothing for a schedule that breaks only another rule', async () => {
     const options = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, timeLimitMs: 1500 });
     const stale = { rule: 'stale-read', checker: 'linearizability' };
     const found = (await attempt({ ...options, schedule: { faults: [] } }, stale, settings)) ?? expect.unreachable();

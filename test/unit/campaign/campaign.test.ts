@@ -112,7 +112,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     return outcome;
   }
 
-  it('counts every run that it made, and is invalid exactly if one of them is', async () => {
+  inTurn(it)('counts every run that it made, and is invalid exactly if one of them is', async () => {
     const ending = fc.oneof(
       { arbitrary: fc.constant<Ending>('valid'), weight: 12 },
       { arbitrary: fc.constantFrom<Ending>(...REASONS), weight: 4 },
@@ -145,7 +145,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     await fc.assert(property, { numRuns: sized(8, 200), seed: 1 });
   });
 
-  it('is the same on one thread, on many, and after an interruption', async () => {
+  inTurn(it)('is the same on one thread, on many, and after an interruption', async () => {
     const pool = imaginaryPool(4, decide);
     const whole = await kind.start(await environment({ pool }));
     expect(outcomeOf(whole.record)).toEqual(await outcomeOfWhole());
@@ -162,7 +162,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
   });
 
-  it('ends when its budget is used up, and can go on from there', async () => {
+  inTurn(it)('ends when its budget is used up, and can go on from there', async () => {
     let counted = 0;
     const first = await environment({ budgetMs: 5, nowMs: () => counted, onCounted: () => counted++ });
     const short = await kind.start(first);
@@ -182,7 +182,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   // Dives cannot be sharded by a number of runs, because the length of a dive is known only after its runs.
   if (name === 'exploration with dives') return;
 
-  it('merged from 2 shards is the whole, and unknown at best without one of them', () => expectWhole(2));
+  inTurn(it)('merged from 2 shards is the whole, and unknown at best without one of them', () => expectWhole(2));
 
   inTurn(it)('merged from 3 shards is too', () => expectWhole(3));
 
@@ -209,7 +209,7 @@ it('a shard of a hunt that was resumed takes the place of the earlier one in a m
   await expect(mergeShards([part.store.path], part.store)).rejects.toThrow('shards of different campaigns');
 });
 
-it.each([
+inTurn(it).each([
   ['a shard was missing', [150, 0, 150]],
   ['its shards ended at different runs', [20, 140, 70]],
 ])('a merged hunt that is resumed makes the runs of the whole, if %s', async (_, ends) => {

@@ -25,6 +25,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const FORGETFUL = { system: 'raft', systemOptions: { mutant: 'persist-nothing' }, nodes: 3, seed: 1 };
 
@@ -55,7 +56,7 @@ function poolWith(otherwise: (hash: number) => Ending) {
 }
 
 describe('known failures', () => {
-  it('are counted by a hunt and its shards, which fail only for another bug', async () => {
+  inTurn(it)('are counted by a hunt and its shards, which fail only for another bug', async () => {
     const environment = await smallEnvironment({
       runs: 20,
       known: KNOWN_OLD,
@@ -84,7 +85,7 @@ describe('known failures', () => {
     expect(printed(fixed)).toContain('did not occur in 20 runs');
   });
 
-  it('are avoided by the shards of a hunt just as by the whole, once it has learned their cause', async () => {
+  inTurn(it)('are avoided by the shards of a hunt just as by the whole, once it has learned their cause', async () => {
     const kills = ({ nemeses }: RunOptions) => nemeses.some(({ name }) => name === 'kill');
     const runsOf = async (more: Partial<CampaignEnvironment>) => {
       const made = new Map<number, RunOptions>();
@@ -118,7 +119,7 @@ describe('known failures', () => {
     expect(await patienceWith()).toEqual([undefined, undefined]);
   });
 
-  it('come from the file that a campaign offers, and leave a certificate invalid', async () => {
+  inTurn(it)('come from the file that a campaign offers, and leave a certificate invalid', async () => {
     // The bug shows without a fault, so one run will do.
     const environment = await smallEnvironment({ catalogue: { ...(await smallCatalogue()), nemeses: new Map() } });
     const options = { ...SMALL, systemOptions: FORGETFUL.systemOptions };
@@ -130,7 +131,7 @@ describe('known failures', () => {
     expect(printed(campaign)).toContain('The certificate is invalid.');
   });
 
-  it('that an exploration offers have their places, and so match its next runs', async () => {
+  inTurn(it)('that an exploration offers have their places, and so match its next runs', async () => {
     const environment = await smallEnvironment({ runs: 1, pool: new RunPool(0, await smallCatalogue()) });
     const known = accepted(await explore(FORGETFUL, environment));
     const { record } = await explore(FORGETFUL, { ...environment, known });
@@ -293,13 +294,13 @@ describe('a run with a known failure', () => {
     );
   }
 
-  it('goes on with its crashed node, and shows the next crash', async () => {
+  inTurn(it)('goes on with its crashed node, and shows the next crash', async () => {
     const run = await withTwoCrashes('restarting');
     expect([run.failures, run.later]).toMatchObject([[{ place: 'first' }], [{ failure: { place: 'second' } }]]);
     expect(run.replay).toContain('--restart-crashed');
   });
 
-  it('leaves a crashed node down if the user or the system allows no restart', async () => {
+  inTurn(it)('leaves a crashed node down if the user or the system allows no restart', async () => {
     const runs = [
       await withTwoCrashes('as-it-is'),
       await withTwoCrashes('restarting', { intolerable: () => ['kill'] }),

@@ -105,8 +105,9 @@ describe('the relay', () => {
     );
   }
 
-  it('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
-    expectStreamsUnchanged({ numRuns: sized(20, 60) }));
+  inTurn(it)('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
+    expectStreamsUnchanged({ numRuns: sized(20, 60) }),
+  );
 
   it('fails that test if a chunk may overtake another', async () => {
     const source = readFileSync('docker/relay.mjs', 'utf8');
@@ -195,16 +196,19 @@ describe('the relay', () => {
     });
   });
 
-  it('makes a writer wait for a reader that reads nothing, and still relays a reset to the reader', async () => {
-    const [near, far] = await open();
-    far.pause();
-    let written = 0;
-    const write = () => near.write(Buffer.alloc(100_000), () => (written += 100_000));
-    for (let index = 0; index < 1000; index++) write();
-    await wait(1000);
-    expect(written).toBeLessThan(50_000_000);
-    near.resetAndDestroy();
-    await wait(1500);
-    expect(await hear(far)).toMatchObject({ ending: 'ECONNRESET' });
-  });
+  inTurn(it)(
+    'makes a writer wait for a reader that reads nothing, and still relays a reset to the reader',
+    async () => {
+      const [near, far] = await open();
+      far.pause();
+      let written = 0;
+      const write = () => near.write(Buffer.alloc(100_000), () => (written += 100_000));
+      for (let index = 0; index < 1000; index++) write();
+      await wait(1000);
+      expect(written).toBeLessThan(50_000_000);
+      near.resetAndDestroy();
+      await wait(1500);
+      expect(await hear(far)).toMatchObject({ ending: 'ECONNRESET' });
+    },
+  );
 });

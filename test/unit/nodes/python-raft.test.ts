@@ -19,7 +19,7 @@ describe.concurrent('the Raft in Python, judged without Assay', () => {
     expect(results).toEqual(Array(10).fill(harm));
   });
 
-  it('is safe without a bug', async () => {
+  inTurn(it)('is safe without a bug', async () => {
     expect(await trials([`correct:0:${sized(4, 1000)}`])).toEqual([
       expect.stringMatching(/^safe, with \d{3,} answers/),
     ]);

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { compile } from '../../support/compile.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
-it('a guest is compiled once, and again for other flags, another target or another compiler', async () => {
+inTurn(it)('a guest is compiled once, and again for other flags, another target or another compiler', async () => {
   const folder = temporaryFolder();
   vi.stubEnv('TMPDIR', folder);
   /** Puts a `cc` first on the PATH that counts its calls, and writes its name and last argument. */

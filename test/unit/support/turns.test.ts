@@ -11,13 +11,13 @@ const TURNS = [...'0123456789'];
 /** The titles of the tests that run, and of those that are skipped, if it is this turn. */
 function defined(turn: string, always?: number): { run: string[]; skipped: string[] } {
   const [run, skipped]: [string[], string[]] = [[], []];
-  const into = (titles: string[]) =>
-    Object.assign((title: string) => void titles.push(title), {
-      each: (cases: readonly number[]) => (title: string) => void titles.push(title.replace('%d', `${cases}`)),
-    });
+  const into = (titles: string[]) => {
+    const each = (cases: readonly number[]) => (title: string) => void titles.push(title.replace('%d', `${cases}`));
+    return Object.assign((title: string) => void titles.push(title), { each, for: each });
+  };
   const plain = Object.assign(into(run), { skip: into(skipped) });
   if (always !== undefined) {
-    restInTurn(plain, always, turn).each(TURNS.map(Number))('case %d');
+    restInTurn(plain, always, turn).for(TURNS.map(Number))('case %d');
     return { run, skipped };
   }
   const test = inTurn(plain, turn);
@@ -70,7 +70,7 @@ describe('tests that take turns', () => {
     expect(changedTests(join(folder, 'shallow'))).toEqual({ files: [], knowsParent: false });
   });
 
-  it('all run in the files that the commit or the working tree changes', () => {
+  inTurn(it)('all run in the files that the commit or the working tree changes', () => {
     const { folder, git } = repository();
     const support = (name: string) => JSON.stringify(join(PACKAGE_ROOT, 'test/support', name));
     const save = (name: string, title: string) =>

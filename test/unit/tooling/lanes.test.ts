@@ -4,11 +4,12 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { LANES } from '../../support/lanes.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 const CONFIG = `import { inLanes, LanesFirst } from ${JSON.stringify(join(PACKAGE_ROOT, 'test/support/lanes.ts'))};
 export default { cacheDir: 'cache', test: { pool: inLanes, isolate: false, maxWorkers: 9, sequence: { sequencer: LanesFirst } } };`;
 
-it('lanes run every file once in a few workers, and report its failure', async () => {
+inTurn(it)('lanes run every file once in a few workers, and report its failure', async () => {
   const folder = temporaryFolder();
   symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
   writeFileSync(join(folder, 'vitest.config.mjs'), CONFIG);

@@ -108,8 +108,10 @@ async function changesSides(talkers: Talkers): Promise<void> {
 }
 
 describe('a twin', () => {
-  it('starts from a copy of the disk, is heard only by its side, changes sides, and ends with its last fault', () =>
-    withTalkers({}, changesSides));
+  inTurn(it)(
+    'starts from a copy of the disk, is heard only by its side, changes sides, and ends with its last fault',
+    () => withTalkers({}, changesSides),
+  );
 
   inTurn(it.skipIf(isLacking))('of a Linux program does the same', () => withTalkers({ native: true }, changesSides));
 

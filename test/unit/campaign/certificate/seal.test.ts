@@ -7,6 +7,7 @@ import { SCHEMA_FILE, schemaText } from '../../../../.tooling/certificate-schema
 import { fingerprint, publicLine, readPrivateKey, readPublicKey } from '../../../../src/campaign/certificate/keys.js';
 import type { CertificateContent } from '../../../../src/campaign/certificate/schema.js';
 import { certificateText, openSeal, seal } from '../../../../src/campaign/certificate/seal.js';
+import { inTurn } from '../../../support/turns.js';
 
 const HASH = 'ab'.repeat(32);
 const CONTENT: CertificateContent = {
@@ -38,7 +39,7 @@ function refusal(bytes: Buffer): string | undefined {
 describe('the seal of a certificate', () => {
   const { privateKey } = generateKeyPairSync('ed25519');
 
-  it.each([
+  inTurn(it).each([
     ['signed', privateKey],
     ['unsigned', undefined],
   ])('breaks if any single byte of a %s certificate is changed, deleted or doubled', (_, key) => {

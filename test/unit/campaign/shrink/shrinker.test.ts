@@ -6,8 +6,9 @@ import { ResultsStore } from '../../../../src/results/store/results.js';
 import { type Failure, firstFailureOf } from '../../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { temporaryFolder } from '../../../support/program.js';
+import { inTurn } from '../../../support/turns.js';
 
-it("a stage makes its least runs after its time is over, unless that time is the user's", async () => {
+inTurn(it)("a stage makes its least runs after its time is over, unless that time is the user's", async () => {
   const catalogue = await loadCatalogue(undefined);
   const stale = { system: 'raft', systemOptions: { reads: 'follower' }, nemeses: [], timeLimitMs: 4000, seed: 1 };
   const found = await run(stale, { catalogue });

@@ -11,6 +11,7 @@ import { PLANTED_BUGS } from '../../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../../support/coordination/simulated-run.js';
 import { sized } from '../../../support/nightly.js';
 import { sampled, seeds } from '../../../support/samples.js';
+import { inTurn } from '../../../support/turns.js';
 import { done } from '../events.js';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = { registry, watch, lock };
@@ -23,7 +24,7 @@ describe.each([
   ['watch', ['events', 'compactions', 'compacted']],
   ['lock', ['acquired', 'refused', 'renewals']],
 ])('the checker of workload %s', (workload, situations) => {
-  it('accepts a correct server, whatever the delays, lost answers, pauses and leader changes', () => {
+  inTurn(it)('accepts a correct server, whatever the delays, lost answers, pauses and leader changes', () => {
     const reached = new Map(situations.map((situation) => [situation, 0]));
     fc.assert(
       fc.property(fc.nat(), (seed) => {
@@ -36,7 +37,7 @@ describe.each([
     for (const [situation, times] of reached) expect(times, situation).toBeGreaterThan(SCHEDULES);
   });
 
-  it('blames no correct server in a run that is cut off', async () => {
+  inTurn(it)('blames no correct server in a run that is cut off', async () => {
     const { create, options } = WORKLOADS[workload] as Workload;
     const isSound = fc.asyncProperty(fc.nat(), fc.nat(), async (seed, cut) => {
       const { events } = simulateRun(WORKLOADS[workload] as Workload, seed);

@@ -98,7 +98,7 @@ function readAndJudge(text: string, format: Format, size: number): string | unde
 }
 
 describe.each(Object.keys(SEEDS) as Format[])('a damaged history in %s', (format) => {
-  it('is read or rejected with its place, and never crashes the reader', () => {
+  inTurn(it)('is read or rejected with its place, and never crashes the reader', () => {
     expect(readAndJudge(SEEDS[format], format, 1000)).toBeUndefined();
     let refused = 0;
     fc.assert(

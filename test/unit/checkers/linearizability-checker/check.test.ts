@@ -9,6 +9,7 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { ResumableCheck } from '../../../../src/checkers/linearizability-checker/resumable-check.js';
 import { sampled, seeds } from '../../../support/samples.js';
+import { inTurn } from '../../../support/turns.js';
 import { hardQueue } from '../parallel-checker/hard-queue.js';
 import { isLinearizable } from './brute-force.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
@@ -194,7 +195,7 @@ describe('a budget', () => {
 });
 
 describe('effort', () => {
-  it('twelve thousand operations, of which five hundred crashed, need few configurations', () => {
+  inTurn(it)('twelve thousand operations, of which five hundred crashed, need few configurations', () => {
     const shape = { operations: 12_000, clients: 10, crashes: 500 / 12_000, times: 60, cas: 0.2 };
     for (const values of [0, 5]) {
       const history = registerHistory(1, { ...shape, values });

@@ -144,7 +144,7 @@ function counting(): { readonly now: () => number; readonly looks: () => number 
 
 describe('a time limit', () => {
   for (const [name, { run, passes }] of Object.entries(PATHS)) {
-    it(`is checked in every pass over ${name}`, () => {
+    inTurn(it)(`is checked in every pass over ${name}`, () => {
       const clock = counting();
       expect(run({ now: clock.now })).toBe(true);
       expect((clock.looks() * LOOK) / SIZE).toBeGreaterThan(passes);

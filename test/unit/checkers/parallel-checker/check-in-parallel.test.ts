@@ -14,7 +14,7 @@ import {
 import { checkInParallel } from '../../../../src/checkers/parallel-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { nightly, sized } from '../../../support/nightly.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
+import { inTurn } from '../../../support/turns.js';
 import { isLinearizable } from '../linearizability-checker/brute-force.js';
 import { registerHistory, spoilRegister } from '../linearizability-checker/histories.js';
 import { hardQueue } from './hard-queue.js';
@@ -78,47 +78,53 @@ async function measured<T>(work: () => Promise<T>): Promise<{ result: T; cpuMs: 
 }
 
 describe('checkInParallel', () => {
-  it('gives the same verdicts as `check`, on this thread for easy keys and on workers for the others', async () => {
-    const decided = { legal: 0, illegal: 0 };
-    for (const seed of sized([1, 3], [1, 2, 3, 4])) {
-      const operations = manyKeys(seed, 60, seed <= 2 ? 0 : 20);
-      const alone = check(casRegister(), operations, { explain: 100 });
-      const here = await checkInParallel(casRegister(), operations, { workers: 2, explain: 100 });
-      const there = await checkInParallel(casRegister(), operations, {
-        workers: 2,
-        source: { module: OURS, factory: 'casRegister' },
-      });
-      expect([seed, here.verdict, there.verdict]).toEqual([seed, alone.verdict, alone.verdict]);
-      expect(here.partitions).toEqual(alone.partitions);
-      for (const [index, partition] of there.partitions.entries()) {
-        expect(partition).toMatchObject({ key: alone.partitions[index]?.key, operations: 8 });
-        if (partition.verdict === 'unknown') {
-          expect(partition.undecided?.reason).toBe('settled');
-          continue;
+  inTurn(it)(
+    'gives the same verdicts as `check`, on this thread for easy keys and on workers for the others',
+    async () => {
+      const decided = { legal: 0, illegal: 0 };
+      for (const seed of sized([1, 3], [1, 2, 3, 4])) {
+        const operations = manyKeys(seed, 60, seed <= 2 ? 0 : 20);
+        const alone = check(casRegister(), operations, { explain: 100 });
+        const here = await checkInParallel(casRegister(), operations, { workers: 2, explain: 100 });
+        const there = await checkInParallel(casRegister(), operations, {
+          workers: 2,
+          source: { module: OURS, factory: 'casRegister' },
+        });
+        expect([seed, here.verdict, there.verdict]).toEqual([seed, alone.verdict, alone.verdict]);
+        expect(here.partitions).toEqual(alone.partitions);
+        for (const [index, partition] of there.partitions.entries()) {
+          expect(partition).toMatchObject({ key: alone.partitions[index]?.key, operations: 8 });
+          if (partition.verdict === 'unknown') {
+            expect(partition.undecided?.reason).toBe('settled');
+            continue;
+          }
+          decided[partition.verdict]++;
+          const own = ofKey(operations, partition.key);
+          expect(partition.verdict).toBe(isLinearizable(casRegister(), own) ? 'legal' : 'illegal');
+          if (partition.verdict === 'legal') expect(partition).toEqual(alone.partitions[index]);
+          else expect(partition.violation).toEqual(alone.partitions[index]?.violation);
         }
-        decided[partition.verdict]++;
-        const own = ofKey(operations, partition.key);
-        expect(partition.verdict).toBe(isLinearizable(casRegister(), own) ? 'legal' : 'illegal');
-        if (partition.verdict === 'legal') expect(partition).toEqual(alone.partitions[index]);
-        else expect(partition.violation).toEqual(alone.partitions[index]?.violation);
       }
-    }
-    expect(decided.legal).toBeGreaterThan(sized(40, 80));
-    expect(decided.illegal).toBeGreaterThan(0);
-  });
+      expect(decided.legal).toBeGreaterThan(sized(40, 80));
+      expect(decided.illegal).toBeGreaterThan(0);
+    },
+  );
 
-  it("explains a violation on a worker as `check` does, with the operations' indexes in the whole history", async () => {
-    const operations = [
-      { input: { f: 'enqueue', key: 'easy', value: 1 }, output: null, call: 0, return: 1 } as const,
-      ...hardQueue('hard', 6),
-    ];
-    const source = { module: OURS, factory: 'fifoQueue' };
-    const { partitions, verdict } = await checkInParallel(fifoQueue(), operations, { source, workers: 1 });
-    expect(verdict).toBe('illegal');
-    const [, alone] = check(fifoQueue(), operations).partitions;
-    expect(partitions[1]?.violation).toEqual(alone?.violation);
-    expect(partitions[1]?.violation?.operations).not.toContain(0);
-  });
+  inTurn(it)(
+    "explains a violation on a worker as `check` does, with the operations' indexes in the whole history",
+    async () => {
+      const operations = [
+        { input: { f: 'enqueue', key: 'easy', value: 1 }, output: null, call: 0, return: 1 } as const,
+        ...hardQueue('hard', 6),
+      ];
+      const source = { module: OURS, factory: 'fifoQueue' };
+      const { partitions, verdict } = await checkInParallel(fifoQueue(), operations, { source, workers: 1 });
+      expect(verdict).toBe('illegal');
+      const [, alone] = check(fifoQueue(), operations).partitions;
+      expect(partitions[1]?.violation).toEqual(alone?.violation);
+      expect(partitions[1]?.violation?.operations).not.toContain(0);
+    },
+  );
 
   inTurn(it)('a violation stops the search of the other keys', async () => {
     const operations = [...hardQueue('hours', 24), ...hardQueue('hours too', 24), ...hardQueue('seconds', 11)];
@@ -165,7 +171,7 @@ describe('checkInParallel', () => {
     },
   );
 
-  it('ends a model that never returns at the time limit', async () => {
+  inTurn(it)('ends a model that never returns at the time limit', async () => {
     const source = { module: USERS, factory: 'endlessRegister' };
     const operations = [write('x', 13, 0), write('x', 1, 0), read('x', 1, 5)];
     const { result, cpuMs } = await measured(() =>
@@ -202,7 +208,7 @@ describe('checkInParallel', () => {
     ]);
   });
 
-  it("takes a user's model from its module", async () => {
+  inTurn(it)("takes a user's model from its module", async () => {
     const operations = [read('x', 7, 0), write('y', 1, 0), read('y', 7, 5)];
     const source = { module: USERS, factory: 'usersRegister', arguments: [7] };
     const result = await checkInParallel(usersRegister(7), operations, { source, workers: 1 });
@@ -210,7 +216,7 @@ describe('checkInParallel', () => {
     expect(result.partitions[1]?.violation).toMatchObject({ operations: [1, 2], prefixOrder: [1], prefixState: 1 });
   });
 
-  restInTurn(it).each([
+  inTurn(it).each([
     ['throws', throwingRegister, 'model "superstitious register", key "b": 13 is not a value'],
     ['ends its thread', quittingRegister, 'model "quitting register", key "b": the worker ended by itself'],
   ])('a model that %s is an error that names model and key', async (_, make, message) => {

@@ -263,7 +263,7 @@ describe('correct histories satisfy all models', () => {
 describe('large histories', () => {
   const shape = { operations: 20_000, clients: 20, overlap: 'heavy', values: 'unique', fault: 'dead' } as const;
 
-  it('of unique values are decided, with one stale read among them', () => {
+  inTurn(it)('of unique values are decided, with one stale read among them', () => {
     expect(Object.values(verdicts(casRegister(), generate(registers, shape, 1)))).not.toContain('unknown');
     const store = generate(keyValues, { ...shape, operations: 10_000, keys: 10 }, 1);
     expect(Object.values(verdicts(keyValue(), store))).not.toContain('unknown');

@@ -23,7 +23,7 @@ function figures({ elapsedMs: _, ...figures }: CheckedSpecification) {
 }
 
 describe('the exploration with several workers', () => {
-  it.each(sized([2], [2, 3]))('finds the same states as one worker: %i workers', async (workers) => {
+  inTurn(it).each(sized([2], [2, 3]))('finds the same states as one worker: %i workers', async (workers) => {
     const { verdict, distinct, generated, depth, coverage } = await check(SMALL, { workers });
     expect({ verdict, distinct, generated, depth }).toEqual({
       verdict: 'valid',
@@ -52,7 +52,7 @@ describe('the exploration with several workers', () => {
     for (const figure of ['verdict', 'distinct', 'generated', 'depth'] as const) expect(two[figure]).toBe(one[figure]);
   });
 
-  it('finds a path to a violation that is as short as with one worker', async () => {
+  inTurn(it)('finds a path to a violation that is as short as with one worker', async () => {
     const model: Model = {
       protocol: 'raft',
       bounds: { nodes: 3, terms: 3, log: 1, restarts: 0 },
@@ -68,7 +68,7 @@ describe('the exploration with several workers', () => {
 describe.each([1, 2])('limits with %i worker(s)', (workers) => {
   const large: Model = { protocol: 'raft', bounds: { nodes: 3, terms: 4, log: 3, restarts: 0 } };
 
-  it('end the exploration after a number of states', async () => {
+  inTurn(it)('end the exploration after a number of states', async () => {
     const { verdict, endedBy, distinct } = await check(large, { workers, maxStates: 20_000 });
     expect({ verdict, endedBy }).toEqual({ verdict: 'unknown', endedBy: 'max-states' });
     expect(distinct).toBeGreaterThanOrEqual(20_000);

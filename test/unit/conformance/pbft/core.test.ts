@@ -65,7 +65,7 @@ describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and los
     },
   );
 
-  it('honest replicas violate no rule beside a traitor without a script', async () => {
+  inTurn(it)('honest replicas violate no rule beside a traitor without a script', async () => {
     const events: TraceEvent[] = [];
     traceTraitors({ seed: 1, size: 4, options: { authentication } }, (event) => events.push(event), 1, ['fuzz']);
     expect(new Set(await readings(events, nodeIds(4), authentication))).toEqual(new Set(['valid']));

@@ -3,6 +3,7 @@ import { eventsOfItf } from '../../../../src/conformance/follow/itf.js';
 import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-trace.js';
 import { checkEvents } from '../../../../src/conformance/quint/checker.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
+import { restInTurn } from '../../../support/turns.js';
 import { simulate } from '../../spec/quint.js';
 import { COMMIT, inUtf16, written } from './support.js';
 
@@ -15,7 +16,7 @@ describe('a file of events', () => {
   ];
   const LINES = EVENTS.map((event) => JSON.stringify(event));
 
-  it.each([
+  restInTurn(it).each([
     ['a byte order mark, CRLF and blank lines', `\uFEFF${LINES.join('\r\n\r\n')}\r\n\r\n`],
     ['UTF-16', inUtf16(LINES.join('\n'))],
     ['one array on many lines', JSON.stringify(EVENTS, null, 2)],

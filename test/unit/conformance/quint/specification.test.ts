@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { loadQuint, QUINT_VERSION } from '../../../../src/conformance/quint/library.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
+import { inTurn } from '../../../support/turns.js';
 import { COMMIT, check, specified, told, written } from './support.js';
 
 const failure = (message: string, wayOut = '') =>
@@ -50,7 +51,7 @@ describe('a specification', () => {
     expect(check(specification, [{ action: 'C::up' }, { action: 'C::up' }]).verdict).toBe('invalid');
   });
 
-  it('gets its constants and bounds from the options', () => {
+  inTurn(it)('gets its constants and bounds from the options', () => {
     const withC = new QuintSpecification(COMMIT, { constants: { PARTICIPANTS: 'Set("c")' } });
     expect(check(withC, [{ action: 'vote', args: ['c'] }]).verdict).toBe('valid');
     const bounded = "pure val MOST = 0 var n: int action init = n' = 0 action up = all { n < MOST, n' = n + 1 }";

@@ -259,7 +259,7 @@ describe.each(AUTHENTICATIONS)('a replica with %s, sent more of it than it can k
     expect(size()).toEqual(settled);
   });
 
-  it("stores a traitor's signed messages only within the bounds of its log", () => {
+  inTurn(it)("stores a traitor's signed messages only within the bounds of its log", () => {
     const authenticator = authenticatorOf(world, 'n3', authentication);
     const random = new Random(1);
     const place = () => ({ view: random.int(0, 1000), sequence: random.int(1, 10_000), replica: 'n3' });

@@ -8,7 +8,7 @@ import { runWithTraitors } from './traitor-run.js';
 const SEEDS = Array.from({ length: sized(6, 50) }, (_, index) => index + 1);
 
 describe('a cluster with f traitors under kills, partitions and loss', () => {
-  it.each(BEHAVIOURS)(
+  restInTurn(it).each(BEHAVIOURS)(
     'agrees, executes each request once, gives clients correct results and recovers: %s',
     (behaviour) => {
       let misdeeds = 0;

@@ -16,7 +16,7 @@ const EXITED = { kind: 'exited', code: 0 };
 const load = (main: string, limits?: Partial<Limits>) => loadScript(writeProgram({ 'main.js': main }), limits);
 const run = async (main: string, limits?: Partial<Limits>) => runScript(await load(main, limits));
 
-it.each(['timers.cjs', 'files.mjs', 'network.mjs'])('%s prints what it prints in Node', async (name) => {
+inTurn(it).each(['timers.cjs', 'files.mjs', 'network.mjs'])('%s prints what it prints in Node', async (name) => {
   const file = fileURLToPath(new URL(`../../../guests/javascript/${name}`, import.meta.url));
   const real = await execa(process.execPath, [file], { cwd: temporaryFolder(), env: { TZ: 'UTC', NO_COLOR: '1' } });
   expect(await runScript(await loadScript(file))).toEqual({ halt: EXITED, lines: real.stdout.split('\n') });
@@ -166,7 +166,7 @@ inTurn(it)('a process that freezes a prototype does not pass it on', async () =>
   for (const _ of [1, 2]) expect((await runScript(program)).lines).toEqual(['false']);
 });
 
-it('a guest sees no file of the real machine', async () => {
+inTurn(it)('a guest sees no file of the real machine', async () => {
   const secret = writeProgram({ 'secret.json': '1' });
   const { lines, halt } = await run(`
     const path = ${JSON.stringify([...secret])}.join('');
@@ -220,7 +220,7 @@ describe('a process ends', () => {
   });
 
   const spins = (loop: string) =>
-    it(`if it spins in ${loop}, and its log is kept`, async () => {
+    inTurn(it)(`if it spins in ${loop}, and its log is kept`, async () => {
       const ended = await run(`console.log('before'); ${loop}`, { cpuMs: 300 });
       expect(ended).toMatchObject({ halt: { kind: 'spun' }, lines: ['before'] });
     });
@@ -228,19 +228,19 @@ describe('a process ends', () => {
   nightly(spins)('(function tick() { process.nextTick(tick) })()');
 
   const grows = (loop: string) =>
-    it(`if it outgrows its memory in ${loop}`, async () => {
+    inTurn(it)(`if it outgrows its memory in ${loop}`, async () => {
       const { halt } = await run(`const all = []; ${loop}`, { memoryMiB: 32, cpuMs: 60_000 });
       expect(halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
     });
   grows('setInterval(() => all.push(Buffer.alloc(1e6)), 1)');
   grows('for (;;) all.push(new Array(1000).fill(1))');
-  it('if it leaks, and the next one is not blamed for that', async () => {
+  inTurn(it)('if it leaks, and the next one is not blamed for that', async () => {
     const limits = { memoryMiB: 32, cpuMs: 60_000 };
     const leaked = await run('const all = []; setInterval(() => all.push(new Array(50_000).fill(1)), 1)', limits);
     expect(leaked.halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
     expect((await run('setTimeout(() => {}, 5)', limits)).halt).toEqual(EXITED);
   });
-  it('in the first of its ticks, and the next one gets none of the others', async () => {
+  inTurn(it)('in the first of its ticks, and the next one gets none of the others', async () => {
     const ticks = 'for (let i = 0; i < 200; i++) process.nextTick(() => { throw new Error("no") })';
     expect((await run(ticks)).halt).toMatchObject({ kind: 'crashed', reason: 'threw Error: no' });
     expect(await run('setTimeout(() => console.log("on"), 5)')).toEqual({ halt: EXITED, lines: ['on'] });

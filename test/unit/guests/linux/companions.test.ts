@@ -19,7 +19,7 @@ const ask = (node: string) =>
 describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
   const folder = buildFolder();
 
-  it('runs programs at once, each with its own stdin, outputs, variables and end', () =>
+  inTurn(it)('runs programs at once, each with its own stdin, outputs, variables and end', () =>
     withCluster({ companions: { tools } }, async (cluster) => {
       const script = bash('read a; echo $a; echo $NAME >&2; exit $a');
       const [one, other] = [start(cluster, 'tools', script, { NAME: 'one' }), start(cluster, 'tools', script)];
@@ -30,7 +30,8 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
       expect(await start(cluster, 'tools', ['no-such-program']).result()).toMatchObject({ code: 127 });
       expect(() => start(cluster, 'tool', ['true'])).toThrow('there is no node or auxiliary machine tool');
       expect(() => start(cluster, 'n1', ['true'])).toThrow('runs in a sandbox');
-    }));
+    }),
+  );
 
   it('kills a program with its children, and no other', () =>
     withCluster({ companions: { tools } }, async (cluster) => {

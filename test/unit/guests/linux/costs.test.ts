@@ -15,6 +15,7 @@ import {
   withGuests,
 } from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 
 describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
   const folder = buildFolder();
@@ -36,7 +37,7 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
   }
 
   const seeds = Array.from({ length: sized(3, 60) }, (_, at) => at + 1);
-  it.runIf(process.arch === 'x64').each(seeds)(
+  inTurn(it.runIf(process.arch === 'x64')).each(seeds)(
     'many calls do not trap, and that changes nothing: seed %i',
     async (seed) => {
       const [quick, trapped] = [await chat(seed, false), await chat(seed, true)];
@@ -53,7 +54,7 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
     return { lateMs: Number.parseInt(String(log), 10), calls: calls[0]?.[0] };
   }
 
-  it.skipIf(lacksTool('go'))('an idle Go program makes few calls, and its timers stay on time', async () => {
+  inTurn(it.skipIf(lacksTool('go')))('an idle Go program makes few calls, and its timers stay on time', async () => {
     const { lateMs, calls } = await idle('nothing');
     expect(lateMs).toBeLessThan(2);
     // Each tick closes, polls and waits. With all wake-ups, it would make eight calls.

@@ -8,6 +8,7 @@ import { buildFolder, compileC, lacksSupervisor, lacksTool, takeLog, withGuests 
 import { sized } from '../../../support/nightly.js';
 import type { ScriptedGuests } from '../../../support/scripted-guests.js';
 import { compareSequences } from '../../../support/sequences.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulated Linux', () => {
   const folder = buildFolder();
@@ -55,7 +56,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(rebooted.boot).not.toBe(first.boot);
     }));
 
-  it.each(['dsync', 'msync'])('syncs only the range that %s covers', async (way) => {
+  restInTurn(it).each(['dsync', 'msync'])('syncs only the range that %s covers', async (way) => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 8 && !seen.has('o n'); seed++) {
       await withGuests(seed, async (guests) => {
@@ -85,7 +86,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     ]);
   });
 
-  it('has the address on an interface of its own, and a name server', async () => {
+  inTurn(it)('has the address on an interface of its own, and a name server', async () => {
     expect(await once('names')).toEqual([
       "[(1, 'lo'), (2, 'eth0')]",
       '10.0.0.1',

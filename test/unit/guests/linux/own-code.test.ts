@@ -67,7 +67,7 @@ it('only whole words make a function of a large program central', () => {
 describe.skipIf(await lacksSupervisor())(
   'a program counts with its libraries for consensus, and without its others',
   () => {
-    it.skipIf(lacksTool('go'))('in Go, by their modules', async () => {
+    inTurn(it.skipIf(lacksTool('go')))('in Go, by their modules', async () => {
       const library = (name: string, file: string) => ({
         [`${name}/go.mod`]: `module example.org/${name}\n`,
         [`${name}/${file}`]: `package ${name}\n//go:noinline\nfunc Save() { println() }\n`,

@@ -156,7 +156,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
     }
   });
 
-  it.skipIf(lacksTool('go')).each(sized(['exe'], ['exe', 'pie']))(
+  inTurn(it.skipIf(lacksTool('go'))).each(sized(['exe'], ['exe', 'pie']))(
     'of a stripped Go program, those that ran are those that `go build -cover` counts: %s',
     async (mode) => {
       const plain = await built(`plain${mode}`, 'go', `-buildmode=${mode}`, '-ldflags=-s -w');

@@ -14,7 +14,7 @@ import { compileTo } from '../../../support/compile.js';
 import { buildInspected, inspect, lineOf } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { nightly } from '../../../support/nightly.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
+import { inTurn } from '../../../support/turns.js';
 
 const SOURCES = 'native/inspected';
 
@@ -66,7 +66,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
     });
 
     describe.skipIf(lacksTool('gdb'))('with gdb', () => {
-      restInTurn(it).each([
+      inTurn(it).each([
         ['segv', 'is killed by SIGSEGV', `${at('store', 'store')}\n${at('act', 'segv')}`],
         ['assert', 'is killed by SIGABRT', `assert_fail\n${at('act', 'assert')}`],
         ['exit', 'exits with 3', `exit\n${at('act', 'exit')}`],
@@ -80,7 +80,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
         );
       });
 
-      it('has a small core, in which gdb finds the signal, variables, the heap and a mapped file', async () => {
+      inTurn(it)('has a small core, in which gdb finds the signal, variables, the heap and a mapped file', async () => {
         const { gdb } = await coreOf({ file, args: ['segv'] }, atDeath, 'c.core');
         const commands = ['p term', 'p heap', 'p heap[1 << 24]', 'p mapped', 'p $_siginfo.si_code', 'info threads'];
         const { stdout } = await execa('gdb', ['-batch', '-nx', ...gdb, ...commands.flatMap((each) => ['-ex', each])]);
@@ -153,7 +153,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       compileTo(join(folder, name), { compiler: 'go', args, folder: `${SOURCES}/go` });
     const workers = `n1×3: each goroutine waits\nsync.(*Mutex).Lock\n${at('main.awaitLock', 'await_lock')}\n${at('main.work', 'work')}\n`;
 
-    restInTurn(it).each([['-ldflags=-s -w'], ['-buildmode=pie']])(
+    inTurn(it).each([['-ldflags=-s -w'], ['-buildmode=pie']])(
       'shows its goroutines, with the line of a panic first: %s',
       async (flag) => {
         const text = await stacksOf({ file: await build('go', flag), args: ['panic'] }, atDeath);

@@ -30,14 +30,17 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   let real: string[] | undefined;
   // One test for each seed: on a busy machine, all together can take longer than a test may.
   const seeds = Array.from({ length: sized(3, 100) }, (_, at) => at + 1);
-  it.each(seeds)('gets the answers of the real kernel, however its threads take turns: seed %i', async (seed) => {
-    const file = await compileC('calls.c', folder);
-    real ??= (await execa(file, { cwd: mkdtempSync(join(folder, 'real-')) })).stdout.split('\n');
-    expect(real.length).toBeGreaterThan(100);
-    const { log, end } = await outcomeOf(await loadGuest({ file, args: [] }), seed);
-    expect(log).toEqual(real);
-    expect(end?.exitCode).toBe(0);
-  });
+  inTurn(it).each(seeds)(
+    'gets the answers of the real kernel, however its threads take turns: seed %i',
+    async (seed) => {
+      const file = await compileC('calls.c', folder);
+      real ??= (await execa(file, { cwd: mkdtempSync(join(folder, 'real-')) })).stdout.split('\n');
+      expect(real.length).toBeGreaterThan(100);
+      const { log, end } = await outcomeOf(await loadGuest({ file, args: [] }), seed);
+      expect(log).toEqual(real);
+      expect(end?.exitCode).toBe(0);
+    },
+  );
 
   it('wakes when its wall clock jumps past its deadline, and sleeps by the rate of its clock', () =>
     withGuests(1, async (guests) => {
@@ -119,7 +122,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   });
 
   describe('on its disk', () => {
-    it('keeps all after a kill, and only what it has synced is safe from a power failure', async () => {
+    inTurn(it)('keeps all after a kill, and only what it has synced is safe from a power failure', async () => {
       const found = (seed: number, fault: 'kill' | 'losePower') =>
         withGuests(seed, async (guests) => {
           await guests.start(guests.n1, await act('store'));
@@ -134,7 +137,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       expect([...seen].sort()).toEqual(['fsynced 1', 'mapped 0', 'mapped 1', 'msynced 1', 'written 0', 'written 1']);
     });
 
-    it('finds in a mapping, after a kill at any moment, what it had told or the next store', () =>
+    inTurn(it)('finds in a mapping, after a kill at any moment, what it had told or the next store', () =>
       withGuests(1, async (guests) => {
         let told = 0;
         for (let round = 0; round < 8; round++) {
@@ -145,7 +148,8 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
           told = Number(numbers.at(-1));
         }
         expect(told).toBeGreaterThan(100);
-      }));
+      }),
+    );
 
     it('finds its links, permissions and /tmp again', () =>
       withGuests(1, async (guests) => {

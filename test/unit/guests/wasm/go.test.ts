@@ -4,6 +4,7 @@ import type { GuestProgram } from '../../../../src/guests/guest.js';
 import { loadWasi } from '../../../../src/guests/wasm/load.js';
 import { HEADER, readSections, writeModule } from '../../../../src/guests/wasm/module/binary.js';
 import { nightly } from '../../../support/nightly.js';
+import { restInTurn } from '../../../support/turns.js';
 import { compileWasi, lacksWasi } from '../../../support/wasm.js';
 import { BareMachine } from './bare-machine.js';
 
@@ -32,7 +33,7 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
     expect(live('block').halt).toEqual({ kind: 'waits', untilUs: undefined });
   });
 
-  it.each([
+  restInTurn(it).each([
     ['spin', { kind: 'spun' }, /^main\./],
     ['yield', { kind: 'spun' }, /^runtime\./],
     ['grow', { kind: 'crashed', reason: 'outgrew its memory of 32 MiB' }, /^runtime\.\(\*mheap\)\./],

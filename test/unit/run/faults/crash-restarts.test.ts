@@ -4,6 +4,7 @@ import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { find, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../../src/run/trial.js';
+import { inTurn } from '../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const raft = find('system', 'raft', catalogue.systems);
@@ -34,7 +35,7 @@ async function withLateCrash(options: RunOptions) {
   return { ...record, events };
 }
 
-it('the recorded options repeat a run whose restart was still due when its load ended', async () => {
+inTurn(it)('the recorded options repeat a run whose restart was still due when its load ended', async () => {
   const options = runOptions({
     system: 'raft',
     nodes: 3,

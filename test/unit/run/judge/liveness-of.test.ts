@@ -5,6 +5,7 @@ import { traitsByName } from '../../../../src/core/contracts/traits.js';
 import { find } from '../../../../src/run/catalogue/catalogue.js';
 import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
+import { inTurn } from '../../../support/turns.js';
 
 const all = await loadCatalogue('.');
 const raft = find('system', 'raft', all.systems);
@@ -36,7 +37,7 @@ it('one declared time of an election gives a system every rule', () => {
   expect(rulesOf(declaring, 'docker')).toEqual(['steady-service', 'availability']);
 });
 
-it('a replica of PBFT that sends its status only once a minute is not left behind', async () => {
+inTurn(it)('a replica of PBFT that sends its status only once a minute is not left behind', async () => {
   const { checks } = await run({
     system: 'pbft',
     systemOptions: { statusMs: '60s' },

@@ -7,7 +7,7 @@ import { encodeTraceEvent } from '../../../../src/core/history/trace-codec.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { checkTraceFiles } from '../../../../src/run/recordings/check-trace-files.js';
-import { restInTurn } from '../../../support/turns.js';
+import { inTurn } from '../../../support/turns.js';
 import { traceTraitors } from '../../conformance/pbft/chaos-run.js';
 
 const catalogue = await loadCatalogue(tmpdir());
@@ -31,7 +31,7 @@ function traced(authentication: 'signatures' | 'macs'): TraceEvent[] {
 const trace = traced('signatures');
 
 describe('checkTraceFiles with the specification of PBFT', () => {
-  restInTurn(it).each(['signatures', 'macs'] as const)(
+  inTurn(it).each(['signatures', 'macs'] as const)(
     'accepts a trace with %s, in one file or in one for each node',
     async (authentication) => {
       const events = authentication === 'macs' ? traced('macs') : trace;

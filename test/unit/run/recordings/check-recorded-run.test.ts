@@ -10,8 +10,9 @@ import { checkFile } from '../../../../src/run/recordings/check-history.js';
 import type { CheckOptions } from '../../../../src/run/recordings/check-options.js';
 import type { CheckedHistory } from '../../../../src/run/recordings/checked-history.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 
-it('judges a stored run with all checkers that it had, apart from that of its evidence', async () => {
+inTurn(it)('judges a stored run with all checkers that it had, apart from that of its evidence', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'assay-recorded-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const catalogue = await loadCatalogue(folder);
@@ -39,7 +40,7 @@ it('judges a stored run with all checkers that it had, apart from that of its ev
   expect(notes).toContain('not checked again: evidence (not checked in the run)');
 });
 
-it('uses the options that apply to a stored run, and names the others', async () => {
+inTurn(it)('uses the options that apply to a stored run, and names the others', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'assay-recorded-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const catalogue = await loadCatalogue(folder);

@@ -11,6 +11,7 @@ import { checkTraceFiles } from '../../../../src/run/recordings/check-trace-file
 import { asEtcd } from '../../../support/etcd-trace.js';
 import { brokenRules, levels, type TraceLine } from '../../../support/partial-traces.js';
 import { simulatedTrace } from '../../../support/simulated-trace.js';
+import { inTurn } from '../../../support/turns.js';
 
 const catalogue = await loadCatalogue(tmpdir());
 const folder = mkdtempSync(join(tmpdir(), 'assay-trace-files-'));
@@ -45,7 +46,7 @@ function recorded(from = '', to = ''): string {
 }
 
 describe('checkTraceFiles', () => {
-  it('checks a complete trace like those of Assay, and a partial one as far as it goes', async () => {
+  inTurn(it)('checks a complete trace like those of Assay, and a partial one as far as it goes', async () => {
     const whole = await check([write(trace.map((event) => `${encodeTraceEvent(event)}\n`).join(''))]);
     expect(whole.checks.map(({ checker, verdict }) => [checker, verdict])).toEqual([
       ['raft-safety', 'valid'],
@@ -64,20 +65,23 @@ describe('checkTraceFiles', () => {
     expect(told).toContain('does not have: InitState.stateHsh (');
   });
 
-  it('orders a file for each node by their messages, whatever the order of the files and the clocks of the nodes', async () => {
-    const drift: Record<string, number> = { n1: 0, n2: 3_600_000_000, n3: 1_800_000_000 };
-    for (const events of [withoutDurability, trace]) {
-      const files = ['n2', 'n3', 'n1'].map((node) =>
-        lines(
-          events
-            .filter((event) => event.node === node)
-            .map((event) => ({ ...event, timeUs: (event.timeUs as number) + (drift[node] ?? 0) })),
-        ),
-      );
-      const { verdict, checks } = await check(files);
-      expect({ verdict, told: checks.flatMap(({ anomalies }) => anomalies) }).toEqual({ verdict: 'valid', told: [] });
-    }
-  });
+  inTurn(it)(
+    'orders a file for each node by their messages, whatever the order of the files and the clocks of the nodes',
+    async () => {
+      const drift: Record<string, number> = { n1: 0, n2: 3_600_000_000, n3: 1_800_000_000 };
+      for (const events of [withoutDurability, trace]) {
+        const files = ['n2', 'n3', 'n1'].map((node) =>
+          lines(
+            events
+              .filter((event) => event.node === node)
+              .map((event) => ({ ...event, timeUs: (event.timeUs as number) + (drift[node] ?? 0) })),
+          ),
+        );
+        const { verdict, checks } = await check(files);
+        expect({ verdict, told: checks.flatMap(({ anomalies }) => anomalies) }).toEqual({ verdict: 'valid', told: [] });
+      }
+    },
+  );
 
   it('finds a received message that nobody sent', async () => {
     const place = withoutDurability.findIndex(
@@ -101,7 +105,7 @@ describe('checkTraceFiles', () => {
     expect(checks.flatMap(brokenRules)).toContain('ReceivedWasSent');
   });
 
-  it('reads the traces of etcd-io/raft', async () => {
+  inTurn(it)('reads the traces of etcd-io/raft', async () => {
     const { checks, notes, verdict } = await check([lines(asEtcd(trace))]);
     expect(verdict).toBe('valid');
     expect(notes).toEqual(['read as the state_trace of etcd-io/raft, as its logger writes it']);
@@ -116,7 +120,7 @@ describe('checkTraceFiles', () => {
     expect(partly.checks[0]?.summary).toContain('not checked completely');
   });
 
-  it('skips a last line that is cut off, and notices nodes without a trace', async () => {
+  inTurn(it)('skips a last line that is cut off, and notices nodes without a trace', async () => {
     const text = withoutDurability.map((event) => `${JSON.stringify(event)}\n`).join('');
     const { verdict, notes } = await check([write(`${text}{"kind":"tra`)]);
     expect(verdict).toBe('valid');

@@ -14,7 +14,7 @@ const LARGE = { replicas: 4, views: 5, requests: 2, sequences: 3, interval: 1, w
 const LARGER = { replicas: 7, views: 3, requests: 3, sequences: 4, interval: 2, window: 4 };
 
 describe('walks through a larger model of PBFT', () => {
-  it('violate no invariant, whichever replica is the traitor, and take every action', () => {
+  inTurn(it)('violate no invariant, whichever replica is the traitor, and take every action', () => {
     const taken = new Set([0, 1, 2, 3].flatMap((traitor) => walk({ ...LARGE, traitors: [traitor] }, sized(15, 40))));
     const { actions, handlers } = pbft({ ...LARGE, traitors: [0] });
     expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);

@@ -89,7 +89,7 @@ describe('a model with features', () => {
   for (const { bounds, symmetry = false, distinct, generated, never } of COUNTED.filter(
     ({ distinct }) => distinct < sized(80_000, Infinity),
   )) {
-    it(`has ${distinct} states, and all invariants hold in them: ${titleOf(bounds)}`, () => {
+    inTurn(it)(`has ${distinct} states, and all invariants hold in them: ${titleOf(bounds)}`, () => {
       const { verdict, coverage, ...counts } = explore(raft(bounds), { symmetry });
       expect({ verdict, ...counts }).toMatchObject({ verdict: 'valid', distinct, generated });
       const missing = coverage.filter((action) => action.generated === 0).map(({ name }) => name);
@@ -206,7 +206,7 @@ const SLOW = ['counts-unsynced-self', 'snapshot-omits-configuration'];
 describe('the other invariants', () => {
   for (const [defect, { bounds, from, without, rule }] of Object.entries(CONSEQUENCES)) {
     if (sized(SLOW.includes(defect), false)) continue;
-    it(`notice ${defect} without ${without.join(' and ')}: ${rule} fails`, () => {
+    inTurn(it)(`notice ${defect} without ${without.join(' and ')}: ${rule} fails`, () => {
       const whole = raft(bounds, defect as Defect);
       const others = {
         ...whole,

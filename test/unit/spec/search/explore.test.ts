@@ -5,6 +5,7 @@ import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
 import type { Findings } from '../../../../spec/search/findings.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 import { exploreNaively } from '../twin.js';
 
 /** One election, one value, no restart: the bounds of standard-raft's small model in Vanlightly/raft-tlaplus. */
@@ -45,7 +46,7 @@ describe('explore', () => {
     const { servers, elections, values, restarts } = bounds;
     for (const symmetry of [false, true]) {
       const title = `servers: ${servers}, elections: ${elections}, values: ${values}, restarts: ${restarts}`;
-      it(`finds the states that a simple search finds: ${title}${symmetry ? ', with symmetry' : ''}`, () => {
+      inTurn(it)(`finds the states that a simple search finds: ${title}${symmetry ? ', with symmetry' : ''}`, () => {
         const { broken, ...counts } = exploreNaively(raft(bounds), symmetry);
         expect(explore(raft(bounds), { symmetry })).toMatchObject({ ...counts, verdict: 'valid' });
         expect(broken).toEqual([]);
@@ -54,7 +55,7 @@ describe('explore', () => {
     }
   }
 
-  it.each<Defect>(['half-is-a-quorum', 'double-vote'])(
+  restInTurn(it).each<Defect>(['half-is-a-quorum', 'double-vote'])(
     'reports a violation that a simple search also finds: %s',
     (defect) => {
       const specification = raft({ servers: 2, elections: 2, values: 0, restarts: 0 }, defect);

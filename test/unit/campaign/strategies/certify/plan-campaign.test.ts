@@ -10,6 +10,7 @@ import { type Catalogue, find, loadCatalogue } from '../../../../../src/run/cata
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../../support/program.js';
 import { SMALL } from '../../../../support/small-campaign.js';
+import { restInTurn } from '../../../../support/turns.js';
 
 const own = await loadCatalogue(process.cwd());
 const NOTHING_CHOSEN = { nodes: undefined, variedRuns: undefined, drawnLoad: LOAD_OPTIONS };
@@ -156,7 +157,7 @@ it('a fault that other nemeses inject is not listed as untested for a nemesis th
   expect(leftOut.filter((text) => faults[0]?.kinds.some((kind) => text.startsWith(`${kind} `)))).toEqual([]);
 });
 
-it.each(['raft', 'pbft'])(
+restInTurn(it).each(['raft', 'pbft'])(
   'a certification of %s has a run in which steady-service can judge an outage',
   async (system) => {
     const { steps } = await plan({ system, nodes: undefined, operationTimeoutMs: 1000, rate: 20 });

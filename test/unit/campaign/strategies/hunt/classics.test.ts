@@ -12,6 +12,7 @@ import { describeHunted } from '../../../../../src/results/words/describe-hunted
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
+import { inTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const SERVERS = withImaginaryServers(catalogue);
@@ -137,7 +138,7 @@ it('a server without a leader gets bare quorums, and as many holds as it may', a
   expect(holdsIn(drawn)).toSatisfy((holds) => holds > 300 && holds <= 12 + 8 * 48);
 });
 
-it('a server crashes as a single node in run 5, if its adapter says that one node is a cluster', async () => {
+inTurn(it)('a server crashes as a single node in run 5, if its adapter says that one node is a cluster', async () => {
   const { nodes: _, ...anySize } = ETCD;
   const fifth = async (leastNodes: number | undefined, nodes?: number) => {
     const { leastNodes: _, ...silent } = find('system', 'etcd', SERVERS.systems);

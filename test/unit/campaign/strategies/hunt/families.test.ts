@@ -20,6 +20,7 @@ import { ROUND_OPTIONS } from '../../../../../src/run/faults/round-options.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../../../support/durable-raft.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
+import { inTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const RAFT = { system: 'raft', systemOptions: {} };
@@ -93,7 +94,7 @@ describe('the table of families', () => {
 });
 
 describe('the runs of a server', () => {
-  it('change their families as they go on, and have only the episodes that their cluster suits', async () => {
+  inTurn(it)('change their families as they go on, and have only the episodes that their cluster suits', async () => {
     const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
     const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
     const drawn = await Promise.all(Array.from({ length: 12 }, (_, seed) => drawer.drawNamed(seed)));
@@ -126,7 +127,7 @@ describe('the runs of a server', () => {
     expect(msOf(runs[5]?.workloadOptions.life)).toBeGreaterThan(5000);
   });
 
-  it('change the leader under each restricted load, and draw long lives for watches and leases', async () => {
+  inTurn(it)('change the leader under each restricted load, and draw long lives for watches and leases', async () => {
     const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
     const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
     const runs = await Promise.all([1, 2, 3, 4, 5, 6].map((seed) => drawer.draw(seed)));
@@ -220,7 +221,7 @@ describe('a hunt', () => {
 
   const reaching = (hash: number) => ({ situations: [`${hash}`] });
 
-  it('draws more of what reaches new coverage, and less of what causes a failure', async () => {
+  inTurn(it)('draws more of what reaches new coverage, and less of what causes a failure', async () => {
     const usual = await shareOf('membership', 240, () => ({}));
     const failed = { verdict: 'invalid', failures: [{ rule: 'lost-write', checker: 'linearizability' }] } as const;
     const covering = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? reaching(hash) : {}));

@@ -19,7 +19,7 @@ import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
 import { nightly, sized } from '../../../../support/nightly.js';
 import { temporaryFolder } from '../../../../support/program.js';
-import { inTurn } from '../../../../support/turns.js';
+import { inTurn, restInTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const { signal } = new AbortController();
@@ -118,7 +118,7 @@ describe('the runs of a hunt', () => {
     expect(await cues(true)).not.toContain('rare');
   });
 
-  it('repeat a run up to an order of messages, and add a fault right there', async () => {
+  inTurn(it)('repeat a run up to an order of messages, and add a fault right there', async () => {
     const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, traces: false }, catalogue);
     const kill = { name: 'kill', options: { target: 'leader', interval: '1s', duration: '1s', rounds: '1' } };
     const earlier = { ...drawer.target.plain(5), nodes: 3, nemeses: [kill], timeLimitMs: 3000, rate: 20 };
@@ -141,7 +141,7 @@ describe('the runs of a hunt', () => {
     expect(before(aimed.all).slice(-3).join()).toMatch(/RequestVote.*AppendEntries$/);
   });
 
-  it('often have traitors if the system tolerates them', async () => {
+  inTurn(it)('often have traitors if the system tolerates them', async () => {
     const drawer = new RunDrawer({ system: 'pbft', systemOptions: {} }, catalogue);
     const runs = await Promise.all(Array.from({ length: 150 }, (_, seed) => drawer.draw(seed)));
     expect(runs.filter(({ nemeses }) => nemeses.some(({ name }) => name === 'byzantine')).length).toBeGreaterThan(50);
@@ -195,7 +195,7 @@ describe('a hunt', () => {
     expect(file.faults).toBeGreaterThan(12);
   });
 
-  it.each([
+  restInTurn(it).each([
     [3, 'unknown'],
     [29, 'unknown'],
     [30, 'valid'],
@@ -323,7 +323,7 @@ describe('a hunt', () => {
     expect(story?.events.at(-1)).toContain(rule);
   });
 
-  it('stores a run with a violation that an earlier hunt was killed before storing', async () => {
+  inTurn(it)('stores a run with a violation that an earlier hunt was killed before storing', async () => {
     const options = { nodes: 3, systemOptions: { mutant: 'persist-ack-before-fsync' } };
     const { record } = await hunted(options, { runs: 1 });
     const hunt = { lastRun: 0, reached: [], leads: [] };
@@ -332,7 +332,7 @@ describe('a hunt', () => {
     expect(resumed.failures?.[0]).toMatchObject({ runs: 2, smallest: { runId: expect.any(String) } });
   });
 
-  it('varies earlier runs that reached something new', async () => {
+  inTurn(it)('varies earlier runs that reached something new', async () => {
     const seen: string[] = [];
     const onCounted: SearchEnvironment['onCounted'] = (_, { options }) => seen.push(JSON.stringify(options.nemeses));
     await hunted({}, { pool: imaginaryPool(2, () => 'valid'), runs: 164, onCounted });

@@ -15,6 +15,7 @@ import { type Catalogue, find, loadCatalogue } from '../../../../../src/run/cata
 import { RUN_DEFAULTS } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
+import { inTurn } from '../../../../support/turns.js';
 
 const servers = withImaginaryServers(await loadCatalogue('.'));
 
@@ -140,7 +141,7 @@ async function certified(catalogue: Catalogue) {
   return { made, record };
 }
 
-it('a certification has traitors only if they are promised, and then needs evidence about them', async () => {
+inTurn(it)('a certification has traitors only if they are promised, and then needs evidence about them', async () => {
   const plain = await certified(promising());
   expect(plain.made.flatMap(traitorsIn)).toEqual([]);
   expect(plain.record.leftOut).toContain('byzantine on sim (etcd does not promise to tolerate traitors)');

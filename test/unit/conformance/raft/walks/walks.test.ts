@@ -102,7 +102,7 @@ describe('random walks of the specification', () => {
 });
 
 describe('a walk with parts left out', () => {
-  it('is accepted by raft-partial, whatever is left out and in any order of the nodes', () => {
+  inTurn(it)('is accepted by raft-partial, whatever is left out and in any order of the nodes', () => {
     const traces = WALKS.map(({ plan, moves }) => ({ plan, lines: record(moves, { states: true }) }));
     const accepted = fc.property(
       fc.noShrink(fc.noBias(fc.nat(traces.length - 1))),

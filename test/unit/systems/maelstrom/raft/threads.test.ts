@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { raftObserver } from '../../../../../src/systems/maelstrom/raft/observer.js';
 import { sized } from '../../../../support/nightly.js';
 import { simulatedTrace } from '../../../../support/simulated-trace.js';
-import { restInTurn } from '../../../../support/turns.js';
+import { inTurn, restInTurn } from '../../../../support/turns.js';
 import { DIALECTS } from './dialects.js';
 import { overhear } from './overheard.js';
 import { type Bug, runThreaded, type Trial, type Variant } from './threaded-raft.js';
@@ -33,7 +33,7 @@ describe('nodes with threads, under loss, duplication, reordering and kills', ()
     },
   );
 
-  it.each<[Variant, number]>([
+  restInTurn(it).each<[Variant, number]>([
     ['commits what all have', 5],
     ['checks no heartbeat', 1],
     ['gives up its own vote', 1],
@@ -62,7 +62,7 @@ describe('nodes with threads, under loss, duplication, reordering and kills', ()
 });
 
 describe('the reference Raft, with pre-votes, no-ops and snapshots', () => {
-  it.each(SEEDS.slice(0, sized(1, 20)))(
+  inTurn(it).each(SEEDS.slice(0, sized(1, 20)))(
     'breaks no rule if its messages are written late and delivered early: seed %i',
     async (seed) => {
       const trace = await simulatedTrace({
