@@ -6,7 +6,7 @@ import { execa } from 'execa';
 const FAULTS: readonly (readonly [file: string, line: string])[] = [
   ['commands/certify.ts', 'if (resume !== undefined) refuseOtherFlags(c'],
   ['compose/yaml-file.ts', "if (/^```/m.test(text)) return 'Remove the l"],
-  ['draw-episodes.ts', 'if (beginsChapter) among = familiesAfter(dra'],
+  ['draw-episodes.ts', 'if (hasTraitors && !opensWithTraitors) retur'],
   ['certify/conclude-campaign.ts', 'if (budget === undefined || budget.leftOut.l'],
   ['shrink/simpler-options.ts', 'if (hasSequences(options) || options.nemeses'],
   ['faults/majority-first.ts', 'if (!this.context.hasEvidence()) await this.'],
@@ -17,11 +17,11 @@ const FAULTS: readonly (readonly [file: string, line: string])[] = [
   ['sockets/udp-socket.ts', 'if (familyOf(name) === undefined) return ERR'],
   ['hosting/guest-process.ts', "if (halt.kind !== 'waits') return halt;"],
   ['plugin/named-specification.ts', 'if (isFile(named)) return titleOf(named);'],
-  ['verdict/known.ts', 'if (at >= 0) getOrAdd(known, at, () => []).'],
+  ['verdict/known-findings.ts', 'if (at >= 0) getOrAdd('],
   ['app/operation-filter.ts', "if (outcome !== '') keepEqual(matches, opera"],
   ['reach/coverage.ts', 'if (node.log.length > 0 && node.log.length ='],
   ['linearizability-checker/visited-configurations.ts', 'if (arena[entry] !== hash || arena[entry + 2'],
-  ['liveness/health.ts', "if (fault.kind === 'byzantine') for (const n"],
+  ['liveness/health.ts', "if (fault.kind === 'slow-apply') for (const "],
   ['raft/compaction.ts', 'if (!progress) return;'],
   ['typescript/hooks.ts', 'if (!isMissing || !/^(\\.{1,2}\\/|\\/|file:)/.t'],
 ];
