@@ -7,7 +7,7 @@ type Body = () => unknown;
 function sampleOf(body: Body, takesTurns = true): Body | undefined {
   const tests = new Map<string, Body>();
   const add = (title: string, defined: Body) => void tests.set(title, defined);
-  const plain = Object.assign(add, { each: () => add });
+  const plain = Object.assign(add, { each: () => add, for: () => add });
   sampled(Object.assign(plain, { skip: plain }), takesTurns)('holds', body);
   return tests.get('holds [a sample]');
 }
