@@ -287,7 +287,7 @@ function refuseTwins(shards: readonly ShardOnDisk[]): void {
       throw new AssayError(
         'bad-argument',
         `shard ${index} appears twice: ${twin} and ${path}`,
-        'Name only one of them. `--resume` continues a shard that was stopped.',
+        'Pass only one copy of each shard. `--resume` continues a shard that was stopped.',
       );
     }
     seen.set(index, path);

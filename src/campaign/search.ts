@@ -221,7 +221,7 @@ export function earlierSearch(
     throw new AssayError(
       'bad-argument',
       `the ${noun} ${record.id} tested ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own" : 'yours'}`,
-      `Continue it in a folder ${wasUsers ? 'with' : 'without'} that plugin, or leave out --resume to start a new ${noun}.`,
+      `Resume the ${noun} in a folder ${wasUsers ? 'with' : 'without'} that plugin, or leave out --resume to start a new ${noun}.`,
     );
   }
   const choices: [what: string, now: unknown, before: unknown][] = [
@@ -253,7 +253,7 @@ export function earlierSearch(
     throw new AssayError(
       'bad-argument',
       `the ${noun} ${record.id} had a different value for ${changed.join(', ')}`,
-      `Leave these options out to continue it, or leave out --resume to start a new ${noun}.`,
+      `Leave these options out to continue the ${noun}, or leave out --resume to start a new ${noun}.`,
     );
   }
   for (const runId of storedRunsOf(record)) copyRun(dirname(folder.path), runId, store);

@@ -48,7 +48,9 @@ export function drive({ cluster, signal }: RunContext, main: () => Promise<void>
   const work = cluster.run(main);
   return new Promise((resolve, reject) => {
     const abort = (): void =>
-      reject(new AssayError('harness', 'the run was interrupted', 'What was recorded until then is kept.'));
+      reject(
+        new AssayError('harness', 'the run was interrupted', 'The events recorded before the interruption are kept.'),
+      );
     if (signal.aborted) abort();
     signal.addEventListener('abort', abort, { once: true });
     work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));

@@ -52,7 +52,7 @@ describe('assay new system --byzantine', () => {
 
   it.each([
     ['workload mine', 'a workload has no --byzantine'],
-    ['system mine --kind protocol', 'Only programs and images get twins'],
+    ['system mine --kind protocol', '--byzantine needs a program or an image'],
     ['system mine --compose compose.yaml', '4 nodes or more, and the compose file has 3'],
   ])('refuses %s', async (flags, message) => {
     const folder = temporaryFolder();

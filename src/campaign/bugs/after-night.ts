@@ -150,7 +150,7 @@ function notesOf(entry: Entry): string[] {
       `${count(unshrunk, 'more violation')} in the campaign looked like this bug, and ${unshrunk === 1 ? 'was' : 'were'} not shrunk.`,
     occurs(entry) &&
       bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
-      'It is not shrunk yet. The next campaign tries again.',
+      'It is not shrunk yet. The next campaign tries again to shrink it.',
     occurs(entry) &&
       !bug.schedules.some(canProve) &&
       'The bug reproduces too rarely with other timings, so replays cannot yet show that it is fixed.',

@@ -20,7 +20,7 @@ export async function openBugFolder(path: string, system: string): Promise<BugFo
   const other = [folder.history, ...folder.schedules.values()].find((each) => each && each.system !== system);
   if (!other) return folder;
   const message = `${path} has the bugs of ${other.system}, not of ${system}`;
-  throw new AssayError('bad-argument', message, 'Give each system a folder of its own.');
+  throw new AssayError('bad-argument', message, 'Use a separate --bugs folder for each system.');
 }
 
 /**

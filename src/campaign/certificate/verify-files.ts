@@ -143,7 +143,7 @@ class ResultFiles {
       ...(reports.withoutHash > 0 ? [`the ${REPORT_FILE} of ${count(reports.withoutHash, 'run')}`] : []),
     ];
     if (withoutHash.length > 0)
-      uncovered.push(`${NO_HASH} ${enumerated(withoutHash)}. Anyone could have changed these.`);
+      uncovered.push(`${NO_HASH} ${enumerated(withoutHash)}. Anyone could have changed these files.`);
     if (reports.deleted > 0) {
       leftOut.push(
         `${count(reports.deleted, 'report was', 'reports were')} deleted. \`assay report RUN\` writes one again.`,

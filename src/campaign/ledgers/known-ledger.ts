@@ -53,7 +53,7 @@ export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFail
   throw new AssayError(
     'bad-argument',
     `${id} had different known failures from those that ${given.file} lists`,
-    'Leave out --known to continue it, or leave out --resume to begin again.',
+    'Leave out --known to continue that campaign, or leave out --resume to begin again.',
   );
 }
 

@@ -18,7 +18,7 @@ export function addBuild(program: Command, session: Session): void {
   program
     .command('build')
     .command('go')
-    .description("compile a Go program to WebAssembly, with its package net using the simulator's TCP")
+    .description('compile a Go program to WebAssembly, so that it runs in the simulator and uses simulated TCP')
     .argument('<folder>', 'the folder of the main package, such as ./cmd/server')
     .argument('[flags...]', 'after --: more flags of `go build`, such as -tags sim')
     .option('-o, --out <file>', "the WebAssembly file to write (default: the folder's name plus .wasm)")

@@ -16,7 +16,7 @@ import type { Session } from '../session.js';
 export function addExplore(program: Command, session: Session): void {
   const command = program.command('explore <system>');
   addSearchFlags(command, EXPLORATIONS, '3, or as many as the adapter requires', [
-    integerFlag('faults', 'try all schedules with up to this many faults, and no others', { min: 1, max: 9 }),
+    integerFlag('faults', 'try every schedule that has at most this many faults, and then stop', { min: 1, max: 9 }),
   ])
     .addHelpText('after', `\n${DURATION_HELP}`)
     .action(async (systemName: string, flags: SearchFlags) => {

@@ -132,7 +132,7 @@ function requireSystemFlags(kind: string, flags: NewFlags): void {
     throw new AssayError('bad-argument', `a ${kind} has no --${ofSystem}`, 'Only `assay new system NAME` takes it.');
   }
   if (flags.byzantine && flags.kind === 'protocol') {
-    const wayOut = 'Only programs and images get twins. Leave out --kind, or name your replica with --bin.';
+    const wayOut = '--byzantine needs a program or an image. Leave out --kind, or name your replica with --bin.';
     throw new AssayError('bad-argument', '--kind protocol and --byzantine cannot be given together', wayOut);
   }
   if (second !== undefined) {
@@ -142,6 +142,9 @@ function requireSystemFlags(kind: string, flags: NewFlags): void {
     throw new AssayError('bad-argument', '--services names the services of a compose file', 'Add --compose FILE.');
   }
 }
+
+const LEADER_ADVICE =
+  'If your system elects a leader, as Raft does, remove `leaderless: true` from the adapter, and return `role`, `leader` and `term` from `status`.';
 
 async function newServer(name: string, flags: NewFlags, session: Session): Promise<void> {
   const { newAdapter } = await import('../templates/new-adapter.js');
@@ -157,6 +160,7 @@ async function newServer(name: string, flags: NewFlags, session: Session): Promi
       'Left for you to complete in the adapter:',
       todos.map(({ line, text }) => `line ${line}: ${text}`),
     ),
+    ...(!flags.byzantine && source.includes('leaderless: true') ? [LEADER_ADVICE] : []),
   ];
   const faults = FIRST_FAULTS[flags.byzantine ? 'traitors' : 'crashes'];
   const template: Template = {

@@ -139,7 +139,7 @@ function explain({ failure, rate, needed }: ProofPlan): string {
 function failureRateFlag(): Option {
   return new Option(
     '--failure-rate <share>',
-    'share of runs that failed before the fix, such as 5% or 0.05 (default: measured if possible, or else 10%)',
+    'fraction of runs that failed before the fix, such as 5% or 0.05 (default: measured if possible, or else 10%)',
   ).argParser((text) => {
     const [, number, sign] = /^(\d+(?:\.\d+)?|\.\d+) ?(%?)$/.exec(text) ?? [];
     const share = Number(number) / (sign === '%' ? 100 : 1);

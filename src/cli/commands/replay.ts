@@ -43,7 +43,7 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `how often to replay a failure. A simulated schedule gets slightly different timing each time (default: ${MOST_AT_ONCE} for child processes; ${TIMES_ELSEWHERE} with --backend; up to ${TIMES_NEARBY} if the failure disappears with new system options or on another machine; otherwise 1)`,
+        `how many times to replay a failure. A simulated schedule gets slightly different timing each time (default: ${MOST_AT_ONCE} for child processes; ${TIMES_ELSEWHERE} with --backend; up to ${TIMES_NEARBY} if the failure disappears with new system options or on another machine; otherwise 1)`,
         { min: 1, max: 10_000 },
       ),
     )

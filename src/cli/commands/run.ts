@@ -88,13 +88,13 @@ export function addRun(program: Command, session: Session): void {
         max: 99,
       }),
     )
-    .option('--holds-threads', 'run Go programs on two simulated CPUs, as runs with thread pauses do')
+    .option('--holds-threads', 'give Go programs two simulated CPUs; runs with thread pauses do this automatically')
     .optionsGroup('Verdict and results:')
     .addOption(checkBudgetFlag())
     .addOption(seedFlag())
     .option(
       '--turn-off <names>',
-      'turn off newer defaults, to repeat a run of an older Assay version; `assay replay` prints the names',
+      'turn off newer defaults, to repeat a run of an older Assay version; `assay replay` prints the names to pass',
     )
     .addOption(resultsFlag())
     .option('--json', "print the run's record as JSON")

@@ -69,7 +69,7 @@ export function addShrink(program: Command, session: Session): void {
     .command('shrink <run>')
     .option(
       '--rule <name>',
-      'the violation to keep, such as stale-read or "panic at apply" (default: the first of the run)',
+      'the violation that the shrunk run must still show, such as stale-read or "panic at apply" (default: the first violation in the run)',
     )
     .addOption(durationFlag('budget', `time limit for the command (default: ${budgets})`))
     .addOption(

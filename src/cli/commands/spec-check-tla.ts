@@ -15,7 +15,7 @@ export async function checkTla(file: string, command: Command, session: Session)
   const foreign = [...modelFlags().map((flag) => flag.attributeName()), 'symmetry'];
   const given = foreign.find((name) => command.getOptionValue(name) !== undefined);
   if (given !== undefined) {
-    const wayOut = 'Set constants with --const NAME=VALUE, and all else in the .cfg file.';
+    const wayOut = 'Set constants with --const NAME=VALUE, and put all other settings in the .cfg file.';
     throw new AssayError('bad-argument', `--${given} is not for a specification in TLA+`, wayOut);
   }
   const options = optionsFor('tla', command);

@@ -70,7 +70,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
     );
   addModelFlags(command);
   command
-    .option('--symmetry', 'count states that differ only in the names of nodes as one')
+    .option('--symmetry', 'treat two states as the same if they differ only in node names')
     .addOption(integerFlag('workers', 'number of threads', { min: 1, max: 64 }).default(1))
     .addOption(durationFlag('timeout', 'time limit (default: none)', 60_000).default(undefined))
     .addOption(integerFlag('max-states', 'largest number of distinct states (default: no limit)', { min: 1, max: 1e9 }))

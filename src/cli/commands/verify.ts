@@ -64,7 +64,7 @@ export function addVerify(program: Command, session: Session): void {
     )
     .option(
       '--plugins <names>',
-      'your plugins that may run to check histories again: their file names, or all (default: none)',
+      'allow these plugins to run when histories are checked again: file names, or all (default: none)',
       (text, earlier: readonly string[] = []) => [...earlier, ...text.split(',').map((name) => name.trim())],
     )
     .addOption(resultsFlag())

@@ -30,7 +30,10 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
   return command
     .optionsGroup('Time and machines:')
     .addOption(
-      durationFlag('budget', `time limit for the command; a Docker run that has begun may exceed it${ofBudget}`),
+      durationFlag(
+        'budget',
+        `time limit for the command; a Docker run that has begun may exceed it, and so may shrinking new bugs with --bugs${ofBudget}`,
+      ),
     )
     .option('--fail-fast', 'start no further run after the first violation')
     .addOption(

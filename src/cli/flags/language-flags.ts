@@ -32,7 +32,7 @@ export function languageOf(spec: string | undefined): Language | undefined {
 
 /** Adds the options of `assay spec trace` for specifications in Quint and TLA+. */
 export function addTraceFlags(command: Command): void {
-  const maxStates = 'largest number of states that may fit the trace at one point (default: 10000)';
+  const maxStates = 'maximum number of candidate states to track at each step of the trace (default: 10000)';
   add(command, 'both', [...modelFlags(), integerFlag('max-states', maxStates, { min: 1, max: 1e7 })]);
   add(command, 'quint', [
     new Option('--main <module>', "main module (default: the only one, or the one with the file's name)"),

@@ -22,7 +22,7 @@ export function loadFlags(): Option[] {
     rateFlag('rate', 'operations per second, across all clients').default(RUN_DEFAULTS.rate),
     durationFlag(
       'operation-timeout',
-      'time after which the outcome of an operation is unknown',
+      'how long a client waits for an answer before it records the outcome as unknown',
       RUN_DEFAULTS.operationTimeoutMs,
     ),
   ];

@@ -76,7 +76,7 @@ export function modelFlags(): Option[] {
     number('window', 'distance between the watermarks (default: the value of --sequences)', 1, 32),
     new Option(
       '--bound <name=number>',
-      'bound of your own specification, such as ballots=2; may be repeated',
+      'set a bound that your own specification declares, such as ballots=2; may be repeated',
     ).argParser(ownBounds),
     new Option('--defect <name>', 'deliberate error to add to the specification, to see which invariant catches it'),
   ];

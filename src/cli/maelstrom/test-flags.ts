@@ -111,12 +111,16 @@ function flagGroups(): Record<string, Option[]> {
     ],
     'Clients:': [
       new Option('-w, --workload <name>', 'what clients do').default('lin-kv'),
-      durationFlag('time-limit', 'seconds of load and faults', 60_000),
+      durationFlag('time-limit', 'how many seconds to send requests and inject faults', 60_000),
       orZero(rateFlag('rate', 'requests per second, across all clients; 0 sends none')).default(5),
       new Option('--concurrency <number>', 'number of clients; 2n is two for each node').default('1n'),
-      integerFlag('key-count', 'transactions and kafka: keys in use at a time', POSITIVE),
+      integerFlag('key-count', 'transactions and kafka: number of keys in use at a time', POSITIVE),
       integerFlag('max-txn-length', 'transactions: maximum number of steps per transaction', POSITIVE).default(4),
-      integerFlag('max-writes-per-key', 'transactions and kafka: writes until a key is replaced', POSITIVE).default(16),
+      integerFlag(
+        'max-writes-per-key',
+        'transactions and kafka: number of writes to a key before a new key replaces it',
+        POSITIVE,
+      ).default(16),
     ],
     'Network and faults:': [
       millisecondsFlag('latency', 'mean delay of messages between servers').default(0),
@@ -144,10 +148,16 @@ function flagGroups(): Record<string, Option[]> {
     ],
     'Only in Assay:': [
       orZero(rateFlag('max-msgs-per-op', 'limit on messages between servers for each operation')),
-      millisecondsFlag('max-median-latency', 'broadcast and g-set: limit on the median of the stable latencies'),
+      millisecondsFlag(
+        'max-median-latency',
+        'broadcast and g-set: limit on the median stable latency (the time until all reads show a value)',
+      ),
       millisecondsFlag('max-latency', 'broadcast and g-set: limit on the highest stable latency'),
-      new Option('--mapping <name>', "how to read messages as Raft's: auto, none, tutorial, or a JSON file"),
-      new Option('--durable', 'nodes keep their state in their folder, so they must survive a kill'),
+      new Option(
+        '--mapping <name>',
+        "how to decode the nodes' messages, so that Assay can check Raft's rules: auto (recognize common names), tutorial (like auto, but warnings become violations), none (skip the check), or a JSON file with your own names",
+      ),
+      new Option('--durable', 'declare that each node stores its state in its folder, so its data must survive a kill'),
       checkBudgetFlag(),
       seedFlag(),
       resultsFlag(),

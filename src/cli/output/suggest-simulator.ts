@@ -10,6 +10,6 @@ export function suggestSimulator(system: System | undefined, backends: readonly 
   if (!system || !nodeTraitsOf(system).image || !canSupervise) return;
   if (backends.some((backend) => traitsByName(backend).replayable)) return;
   session.note(
-    `With --backend sim, ${system.name} runs from the same image in virtual time, where a failure replays and shrinks to a story.`,
+    `With --backend sim, ${system.name} runs from the same image in virtual time, where you can replay a failure exactly and shrink it to a few steps.`,
   );
 }

@@ -30,7 +30,10 @@ export function renderSummary(campaign: CampaignRecord): string {
   const tonight = bugs?.nights.find(({ at }) => at === bugs.at);
   const sentences = [
     `${kindOf(campaign).title} of ${system}, seed ${seed}: ${describeWork(workOf(campaign))} in ${formatDuration(usFromMs(wallMs))}.`,
-    bugs && tonight && testedLittle(tonight, bugs.nights) && 'This campaign tested much less than on other nights.',
+    bugs &&
+      tonight &&
+      testedLittle(tonight, bugs.nights) &&
+      'This campaign tested much less than earlier campaigns did.',
     describeTally(tallyOf(campaign)),
     describeKnownRuns(campaign),
     decisiveVerdict(campaign) === 'unknown' && evidence?.summary,

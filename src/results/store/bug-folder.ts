@@ -97,7 +97,7 @@ async function read(path: string, names: readonly string[]): Promise<BugFolder> 
   const file = join(path, BUG_FILES.nights);
   const words = {
     what: 'a list of nights',
-    wayOut: 'Restore the file, or delete it. Deleting it loses no stored bug.',
+    wayOut: 'Restore the file, or delete it. The stored bugs are kept either way.',
   };
   const history = isFile(file) ? parseEditedJson(file, readText(file), nightsFileSchema, words) : undefined;
   return { path, bugs, schedules, history };

@@ -90,7 +90,7 @@ export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): 
     throw new AssayError(
       'bad-argument',
       `${busy.id} may still be running`,
-      'Wait until it ends. If it was stopped, wait an hour or delete its folder yourself.',
+      'Wait until it ends. If it was stopped, try again in an hour or delete its folder yourself.',
     );
   }
   for (const each of whole) deleteResult(store, each.id);

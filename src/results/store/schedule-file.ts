@@ -37,7 +37,7 @@ export function scheduleText({ nemeses: _, schedule, ...options }: ScheduledRun)
 export async function readScheduleFile(file: string): Promise<ScheduledRun> {
   let text = '';
   for await (const piece of decoded(asUtf8(readBytes(file), file))) text += piece;
-  const wayOut = `Correct it, or have \`assay shrink RUN\` write a new ${SCHEDULE_FILE}.`;
+  const wayOut = `Correct the file, or run \`assay shrink RUN\` to write a new ${SCHEDULE_FILE}.`;
   const { format: _, ...options } = parseEditedJson(file, text, fileSchema, { what: 'a schedule', wayOut });
   return { ...options, nemeses: [] };
 }

@@ -51,7 +51,9 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): Che
     ...(undeclared.length > 0
       ? [`These checkers were skipped, because they declare no \`class\`: ${enumerated(undeclared)}.`]
       : []),
-    ...(isStuck ? [] : unconfirmed.map(({ summary }) => `Only the whole run can confirm this: ${summary}`)),
+    ...(isStuck
+      ? []
+      : unconfirmed.map(({ summary }) => `The run was cut off, so this finding is not confirmed: ${summary}`)),
   ].join(' ');
   return [{ checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } }];
 }

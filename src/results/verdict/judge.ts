@@ -15,7 +15,7 @@ export interface Standard {
   readonly wayToMoreValid?: string | undefined;
 }
 
-export const REPLAY_INCONCLUSIVE = 'Replay the first inconclusive run to see what it lacks.';
+export const REPLAY_INCONCLUSIVE = 'Replay the first inconclusive run to see why it has no verdict.';
 
 /**
  * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if

@@ -28,14 +28,14 @@ export function listedFailures({ known }: Pick<CampaignRecord, 'known'>): KnownS
   return (known?.failures ?? []).filter(({ bug }) => bug === undefined);
 }
 
-/** "12 of 61 runs had only known failures. Without them, the verdict is valid." Undefined if none had. */
+/** "12 of 61 runs had only known failures. Without those runs, the verdict is valid." Undefined if none had. */
 export function describeKnownRuns(campaign: CampaignRecord): string | undefined {
   const { known, plan } = campaign;
   if (!known?.runs) return undefined;
   const all = runsIn(tallyOf(campaign));
   const rest =
     known.runs < all
-      ? `Without them, the verdict is ${decisiveVerdict(campaign)}.`
+      ? `Without those runs, the verdict is ${decisiveVerdict(campaign)}.`
       : 'So no run was left that could show new failures.';
   const unread = known.cutOff
     ? `${grouped(known.cutOff)} of them ended early, so their final reads may have missed lost data. `

@@ -15,7 +15,7 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
 ]);
 
 export const STATUS_ALONE =
-  "This rests on the nodes' status alone: no other evidence shows a violation. Check that the adapter's `status` reports what the server means.";
+  "This rests on the nodes' status alone: no other evidence shows a violation. Check that the adapter's `status` translates the server's fields correctly.";
 
 /**
  * Whether the run has violations, all of which a wrong `status` function in the adapter would explain. It would not

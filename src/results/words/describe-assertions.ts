@@ -40,7 +40,7 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
     excused.length > 0 &&
       `These assertions failed on an injected disk error, and those failures are not counted as violations: ${named(excused)}.`,
     all.length >= MOST_ASSERTIONS &&
-      'The list of assertions is full, so only broken assertions are still added. Do not put variable values into assertion messages.',
+      'The list of assertions is full, so Assay now records a new assertion only if it fails. Do not put variable values into assertion messages.',
     undeclared > 0 &&
       `The program does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot list every assertion that was never reached.`,
   ]

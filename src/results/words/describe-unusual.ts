@@ -45,7 +45,7 @@ export function describeBasis(unusual: Unusual): string | undefined {
   const limit = lacksLines ? ' The logs have too many different lines to identify the new ones.' : '';
   if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
   if (samples < FEW_RUNS)
-    return `${compared}. With so little to compare, any of these differences may be chance.${limit}`;
+    return `${compared}. That is a small sample, so any of these differences may be chance.${limit}`;
   const own = count(Math.round(byChance), 'line or function', 'lines or functions');
   const chance =
     byChance >= 0.5 ? ` Even a valid run has about ${own} that no other run has, so a difference may be chance.` : '';

@@ -117,7 +117,7 @@ export class ClientProcess {
     else if (!waiting) this.takeSecond(id, outcome, line);
     // A library for JSON may leave out 0 and null. Such a read would look like one of a missing key.
     else if (outcome.type === 'ok' && waiting.request.f === 'read' && outcome.value === undefined)
-      this.refuse(line, 'has no `value`, although it answers a read. A missing key has null');
+      this.refuse(line, 'has no `value`, although it answers a read. For a missing key, answer with null');
     else this.complete(waiting, outcome, node);
   }
 

@@ -21,7 +21,8 @@ const ANSWER_IN_TIME =
 export const WAYS_OUT: Readonly<Record<ClientFailure['kind'], string>> = {
   ended:
     'Check `client` in the adapter. The program must run until its stdin ends, and answer "unknown" after an error.',
-  unready: 'Print {"type":"ready"} and a newline, and flush stdout. If it needs more time, raise --start-timeout.',
+  unready:
+    'Print {"type":"ready"} and a newline, and flush stdout. If the program needs more time to start, raise --start-timeout.',
   late: ANSWER_IN_TIME,
   hung: ANSWER_IN_TIME,
   nonsense:

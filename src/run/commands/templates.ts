@@ -40,7 +40,7 @@ export function settingsOf({ testCommands }: System): TestCommands {
 /** @throws AssayError `unsupported` unless the cluster's machines can run programs */
 export function programsOf({ programs }: Cluster, { name }: System): Programs {
   if (programs) return programs;
-  const wayOut = 'Give its `node` an image or a Linux program.';
+  const wayOut = "Set an image or a Linux program in the adapter's `node`.";
   throw new AssayError('unsupported', `the machines of ${name} cannot run test commands`, wayOut);
 }
 
@@ -88,7 +88,7 @@ export function templatesAmong(files: readonly (ListedFile & Pick<Command, 'mach
       // A command's source or backup may lie beside it, and only one machine of an image may need it.
       const isSource = files.some((other) => other.isExecutable && stemOf(other.path) === stemOf(path));
       if (parts.length !== 2 || role === undefined) return [];
-      const wayOut = `Give it the mode 755 with \`chmod +x\`. If it is not a test command, begin its name with ${HELPER}.`;
+      const wayOut = `Make the file executable with \`chmod +x\`. If it is not a test command, begin its name with ${HELPER}.`;
       if (!isSource)
         throw new AssayError('bad-file', `the test command ${path} on ${machine} is not executable`, wayOut);
       leftOut.add(`${name} on ${machine} ${NOT_RUN} it is not executable.`);

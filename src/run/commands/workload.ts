@@ -6,7 +6,7 @@ import { defineWorkload } from '../../core/contracts/workload.js';
 
 const options = z.object({
   template: z.string().min(1).optional().describe('the template to run; default: the seed picks one'),
-  calm: durationMs(1000).describe('how long the drivers run before the nemeses begin'),
+  calm: durationMs(1000).describe('how long the driver commands run before the first fault'),
   timeout: durationMs(120_000).describe('how long a command may take while no fault is active'),
 });
 

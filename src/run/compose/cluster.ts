@@ -57,7 +57,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   }
   const bare = members.find(({ image }) => image === undefined);
   if (bare) {
-    const wayOut = 'Give it an `image`, or a `build` with a Dockerfile on this machine.';
+    const wayOut = 'Give the service an `image`, or a `build` with a Dockerfile on this machine.';
     throw new AssayError('bad-file', `the service ${bare.service} has no image that Assay can get`, wayOut);
   }
   const parts = partsOf(all, project);

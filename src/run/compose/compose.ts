@@ -25,7 +25,10 @@ export default {
     name: 'compose',
     description: 'The services of a compose file, with their own workload or test commands: --compose FILE.',
     options: z.object({
-      compose: z.string().optional().describe('a compose file; or several, separated by commas, or their folder'),
+      compose: z
+        .string()
+        .optional()
+        .describe('one or more compose files (separated by commas), or the folder that contains them'),
       services: z.string().optional().describe('the services that are the nodes, separated by commas'),
       callUs: z
         .int()

@@ -53,7 +53,8 @@ export function readEnvFile(path: string, outer: Variables, isRaw = false): Reco
       values.set(name, rest);
     } else if (/^["']/.test(rest)) {
       const [whole, quote, inner = ''] = match(QUOTED, at);
-      if (whole === undefined) throw new AssayError('bad-file', `${place}: the quote is never closed`, 'Close it.');
+      if (whole === undefined)
+        throw new AssayError('bad-file', `${place}: the quote is never closed`, 'Add the closing quote.');
       const unescaped = inner.replace(/\\(0[0-3][0-7]{2}|.)/gs, (both, sign: string) =>
         sign.length > 1 ? String.fromCharCode(Number.parseInt(sign, 8)) : (ESCAPES[sign] ?? both),
       );

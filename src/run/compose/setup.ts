@@ -38,7 +38,7 @@ export function runnableSetup(flags: ComposeFlags): Setup {
     throw new AssayError(
       'unsupported',
       ['the compose file relies on settings that Assay does not support:', ...setup.lacks].join('\n  '),
-      'Override them in a second file, and pass both: --compose A,B. Or adapt what `assay new system NAME --compose FILE` writes.',
+      'Override them in a second file, and pass both: --compose A,B. Or create an adapter with `assay new system NAME --compose FILE`, and edit it.',
     );
   }
   known.set(key, { setup, stamp: stampOf(setup) });

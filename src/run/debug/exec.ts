@@ -124,7 +124,7 @@ function execute(
   if (code !== undefined) return { code, isMissing: code === NOT_FOUND && isSilent };
   if (isUp()) {
     const message = `the command on ${id} did not end within ${MOST_US / 1e6} s of virtual time`;
-    throw new AssayError('bad-argument', message, 'Give it a limit, as with `timeout 5 COMMAND`.');
+    throw new AssayError('bad-argument', message, 'Limit how long the command runs, as with `timeout 5 COMMAND`.');
   }
   throw new AssayError(
     'bad-argument',

@@ -162,8 +162,8 @@ export class GdbLook implements Look {
   private notRunning(): AssayError {
     const { id, downUs } = this;
     if (downUs === undefined)
-      return new AssayError('bad-argument', `${id} has not started at that moment`, 'Give a later --at.');
-    const before = `To see it a moment before that: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
+      return new AssayError('bad-argument', `${id} has not started at that moment`, 'Pass a later time to --at.');
+    const before = `To inspect the node just before it went down: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
     const wayOut = `${before} Its next process starts ${RESTART_US / 1000} ms after a restart begins.`;
     return new AssayError('bad-argument', `${id} has been down since ${showTime(downUs)}`, wayOut);
   }

@@ -108,7 +108,7 @@ class WatchedReplay implements Onlooker, Replay {
     const node = this.nodes.get(id);
     if (node) return node;
     if (this.nodes.has(originalOf(id))) {
-      const wayOut = "The run's report says when twins ran. Give such a time with --at.";
+      const wayOut = "The run's report shows when twins ran. Pass one of those times to --at.";
       throw new AssayError('bad-argument', `${flag}: ${id} has not started at that moment`, wayOut);
     }
     throw new AssayError(

@@ -66,7 +66,7 @@ export async function tryCommands(
   for (const note of notes)
     report({
       name: 'names',
-      ...warning(note, 'Rename or move it. A name that begins with helper_ is skipped without a warning.'),
+      ...warning(note, 'Rename or move the file. A name that begins with helper_ is skipped without a warning.'),
     });
 
   const tried = new Set<string>();

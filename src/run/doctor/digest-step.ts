@@ -37,7 +37,7 @@ export async function tryDigests(patient: Patient): Promise<Finding | undefined>
   const [difference] = anomalies;
   if (difference || suspect) {
     const wayOut =
-      'Read index and digest at one instant. Hash only what is replicated, in a fixed order, and name the rest in `scope`.';
+      'Read index and digest at one instant. Hash only replicated state, in a fixed order. If the digest depends on anything else, put that in `scope`.';
     return failed(difference?.title ?? 'a node gave different digests for one index', wayOut);
   }
   const given = answers.flatMap(({ applied }) => digestsIn(applied));

@@ -100,7 +100,7 @@ export async function repeatExamination(options: RunOptions, environment: RunEnv
 
 function examineFields(system: System, workload: string | undefined): Finding[] {
   if (workload === undefined) {
-    const wayOut = "Offer 'read' and 'write', or what another workload needs: `assay list` shows that.";
+    const wayOut = "Offer 'read' and 'write', or the operations of another workload. `assay list` shows the workloads.";
     return [failed(`no workload can run with only the operations ${system.offers.join(', ')}`, wayOut)];
   }
   const unread = unreadFields(system).map((name) => `\`${name}\``);

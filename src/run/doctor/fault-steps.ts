@@ -29,7 +29,13 @@ export async function tryTimeout(patient: Patient): Promise<Finding> {
   const fault: Fault = { kind: 'pause', nodes: patient.cluster.nodes };
   return updateUnder(patient, fault, 'while all nodes were paused', (calls) => {
     const answered = calls.find(({ answer }) => answer.type === 'ok');
-    return answered && failed(`${describeCall(answered)}, but all nodes were paused`, "Wait for the server's answer.");
+    return (
+      answered &&
+      failed(
+        `${describeCall(answered)}, but all nodes were paused`,
+        "Wait for the server's answer before you report an outcome.",
+      )
+    );
   });
 }
 
@@ -63,7 +69,10 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
   const restart = await kill.undo();
   if (meanwhile.breach) return wrong(meanwhile, '');
   if (up)
-    return failed(`\`status\` says that ${node} is up, but it was killed`, 'Return `{ up: false }` without an answer.');
+    return failed(
+      `\`status\` says that ${node} is up, but it was killed`,
+      'Return `{ up: false }` when the node does not answer.',
+    );
   const wayOut =
     'A node must restart from its stored data with the same `command`. If it needs manual steps after a restart, put them in `afterStart`.';
   if (!restart.confirmed) return failed(`${node} did not come back: ${restart.detail}`, wayOut);

@@ -16,7 +16,7 @@ export function wrong(call: Call, wayOut: string): Finding {
   return failed(describeCall(call), call.breach ? BREACHES[call.breach] : wayOut);
 }
 
-const CHECK_CLIENT = "Compare the client's request, and how it reads the answer, with the server's API.";
+const CHECK_CLIENT = "Compare the client's request with the server's API, and check how the client parses the answer.";
 
 export async function tryUpdate(patient: Patient): Promise<Finding> {
   const call = await patient.repeat(() => patient.update());
@@ -41,7 +41,7 @@ export async function tryRead(patient: Patient): Promise<Finding> {
     return wrong(last, `It was written as ${write.operation.value}. Return the same JSON value, of the same type.`);
   const { system, systemOptions } = patient.plan;
   if (promiseOf(system, systemOptions) !== 'linearizable') return ok('a written value can be read after a while');
-  const wayOut = "Ask the server for consistent reads. If it may be stale by design, add `promises: 'eventual'`.";
+  const wayOut = "Ask the server for consistent reads. If reads may be stale by design, add `promises: 'eventual'`.";
   return warning(`${describeCall(first)}, although its write had been acknowledged`, wayOut);
 }
 

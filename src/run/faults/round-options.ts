@@ -63,7 +63,7 @@ export const ROUND_OPTIONS = {
     .enum(['all', 'reads', 'updates', 'none'])
     .default('all')
     .describe(
-      'what clients do during the faults of the episode; with reads or none, clients read first once the faults end',
+      'which operations clients send during the faults of the episode; if you choose reads or none, clients start with reads when the faults end',
     ),
 };
 

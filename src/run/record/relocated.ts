@@ -45,7 +45,7 @@ export function relocated<Options extends RunOptions>(
   { workingFolder, archive }: Pick<RunRecord, 'workingFolder' | 'archive'>,
 ): Options {
   if (archive !== undefined) {
-    const wayOut = `Extract the run into your project, and name ./run: tar -xf ${quote(archive)} run`;
+    const wayOut = `Extract the run into your project, and then pass ./run to this command: tar -xf ${quote(archive)} run`;
     throw new AssayError(
       'bad-argument',
       'this run was replayed from an archive, which only `replay` and `debug` open',

@@ -55,7 +55,7 @@ export async function checkOwnTrace(
     const nodes = listed === undefined ? inOrder(membersOf(mentioned, size)) : membersOf(listed, size);
     if (listed === undefined && events > 0) {
       files.notes.add(
-        `checked as a cluster of ${count(nodes.length, 'node')}, in this order: ${nodes.join(', ')}; a header can list others`,
+        `checked as a cluster of ${count(nodes.length, 'node')}, in this order: ${nodes.join(', ')}; to set different nodes, add a header to the trace`,
       );
     }
     const checker = written.checker(nodes, names.length === 1);

@@ -51,7 +51,10 @@ export async function checkTraceSteps(
     unknown?.note(event, file, line);
     if (event.name === 'GroupStep' && groups.add(event.group).size > TRACE_LIMITS.groups) {
       const most = grouped(TRACE_LIMITS.groups);
-      throw beyondLimit(`${file}, line ${line}: the trace has more than ${most} groups`, 'Check fewer at a time.');
+      throw beyondLimit(
+        `${file}, line ${line}: the trace has more than ${most} groups`,
+        'Split the trace, and check fewer groups at a time.',
+      );
     }
     for (const checker of ofTrace) {
       try {

@@ -95,7 +95,7 @@ describe('a run that is cut off', () => {
       );
     };
     expect(doubtOf(await judged(false))?.summary).toContain(
-      'they declare no `class`: mine. Only the whole run can confirm this: A write is missing.',
+      'they declare no `class`: mine. The run was cut off, so this finding is not confirmed: A write is missing.',
     );
     expect((await judged(true)).verdict).toBe('invalid');
   });

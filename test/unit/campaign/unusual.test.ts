@@ -147,7 +147,7 @@ describe('a failing run', () => {
     );
     const beginnings = { ...tally(1), episodes: 3 };
     expect(renderUnusual(compared(lines, { beginnings }), 200)).toContain(
-      '3 valid episodes from before violations. With so little to compare',
+      '3 valid episodes from before violations. That is a small sample',
     );
     const tainted = { ...beginnings, ...tally(1, { 'bad header': [1] }) };
     expect(textsOf(compared(lines, { beginnings: tainted, valid: tally(9) }))).toEqual([]);

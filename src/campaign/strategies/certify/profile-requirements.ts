@@ -64,7 +64,7 @@ function describeMissing(classes: readonly ReachedInRuns[], requiring: ProfileNa
 
 /** Suggests another seed, and the nemesis that reaches the first missing state. */
 function wayOut([first]: readonly ReachedInRuns[]): string {
-  const otherSeed = 'Certify again with another --seed: its runs differ.';
+  const otherSeed = 'Certify again with another --seed, to get different runs.';
   if (first?.by === undefined) return otherSeed;
   return `${otherSeed} To reach ${first.name} in a single run, try \`assay run\` with --nemesis ${first.by}.`;
 }

@@ -80,8 +80,8 @@ function evidenceOf(
   const summary = `${count(clean, 'clean run')} with new seeds give a confidence of ${confidence} that the failure is gone${condition}.`;
   if (clean >= needed) return { verdict: 'valid', summary };
   const way = hasMore
-    ? 'The proof has runs left: continue it with --resume.'
-    : 'Repeat the proof with --runs and a higher number.';
+    ? 'The proof is not finished: continue it with --resume.'
+    : 'Repeat the proof with a higher value for --runs.';
   const wayOut = `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. ${way}`;
   return { verdict: 'unknown', summary, wayOut };
 }

@@ -123,11 +123,11 @@ function isRare(tried: TriedFailure): boolean {
 }
 
 function wayOn(tried: TriedFailure, measures: boolean, hunt: string): string {
-  if (!tried.isSettled) return 'The proof has attempts left: continue it with --resume.';
+  if (!tried.isSettled) return 'The proof is not finished: continue it with --resume.';
   if (measures) return 'Without --runs, the proof makes as many attempts as it needs.';
   if (isRare(tried))
-    return `This schedule needs a rare timing. Name another run with the same failure, or search the new build: ${hunt}.`;
-  return `The schedule does not fit the new build. Hunt for the bug in the new build: ${hunt}.`;
+    return `This schedule triggers the bug only with a rare timing. Name another run with the same failure, or search the new build: ${hunt}.`;
+  return `The schedule does not fit the new build, so it cannot test the fix. Hunt for the bug in the new build: ${hunt}.`;
 }
 
 /** Times and nodes differ from try to try, so this compares the reasons without them. */

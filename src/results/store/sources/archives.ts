@@ -128,7 +128,7 @@ async function* limited(archive: Source): AsyncGenerator<Uint8Array> {
 }
 
 function checkLimits({ name, size }: Source, entries: number, bytes: number): void {
-  const wayOut = 'Extract the history from it, and name that file.';
+  const wayOut = 'Extract the history from the archive, and pass the extracted file.';
   if (entries > MAX_ENTRIES) {
     throw new AssayError('bad-file', `${name} has more than ${grouped(MAX_ENTRIES)} entries`, wayOut);
   }

@@ -156,8 +156,8 @@ function noHistory(where: string, unnamed: readonly Candidate[], all: readonly C
     'bad-file',
     `${where} holds no history`,
     archive === undefined
-      ? `Assay finds ${FORMS.join(', ')} and client-*/${OF_ONE_CLIENT}. If the history has another name, name the file.`
-      : `Assay does not open an archive within a folder or another archive. Name ${archive.name} as a file of its own.`,
+      ? `Assay finds ${FORMS.join(', ')} and client-*/${OF_ONE_CLIENT}. If the history has another name, pass the path of its file.`
+      : `Assay does not open an archive within a folder or another archive. Pass ${archive.name} directly, after extracting it if necessary.`,
   );
 }
 

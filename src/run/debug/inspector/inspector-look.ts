@@ -99,10 +99,14 @@ export class InspectorLook implements Look {
     const id = this.flags.node ?? stop.nodes[0] ?? (ids[0] as NodeId);
     const script = this.scripts.get(id);
     if (!script?.hasWorker)
-      throw new AssayError('bad-argument', `${id} has no process to inspect at that moment`, 'Give another --at.');
+      throw new AssayError(
+        'bad-argument',
+        `${id} has no process to inspect at that moment`,
+        'Choose another moment with --at.',
+      );
     const state = nodes.get(id)?.alive
       ? 'The call stack has one frame for each source file, with the variables of that file.'
-      : 'It is down now; breakpoints work after its restart.';
+      : 'The node is down now; breakpoints work after its restart.';
     return { hint: `This is ${id}; --node chooses another. ${state}`, order: (order) => script.order(order) };
   }
 }

@@ -44,6 +44,6 @@ it("a campaign's list stops growing if messages have values in them, but takes e
     { ...held, message: 'wrong', wasFalse: 1 },
   ];
   expect(describeAssertions(joinTallies([full, later]))).toBe(
-    'The program reported 5,001 assertions: 1 broken, 5,000 held. The list of assertions is full, so only broken assertions are still added. Do not put variable values into assertion messages.',
+    'The program reported 5,001 assertions: 1 broken, 5,000 held. The list of assertions is full, so Assay now records a new assertion only if it fails. Do not put variable values into assertion messages.',
   );
 });

@@ -100,7 +100,7 @@ describe('the evidence of a campaign', () => {
       verdict: 'unknown',
       summary: 'Inconclusive. Never reached, and so not tested: split vote (profile thorough requires it).',
       wayOut:
-        'Certify again with another --seed: its runs differ. ' +
+        'Certify again with another --seed, to get different runs. ' +
         'To reach split vote in a single run, try `assay run` with --nemesis kill:target=leader.',
     });
   });

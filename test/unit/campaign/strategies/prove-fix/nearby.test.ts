@@ -136,6 +136,6 @@ it('a proof by seeds whose budget has run out advises --resume, and not more run
   const plan = planProof({ id: 'seen', causes: ['A'], seen: undefined, failed: [OLD], population: [OLD] }, { seed: 1 });
   const { record } = await proveFix(plan, await smallEnvironment({ pool, budgetMs: 3000, nowMs: () => nowMs }));
   expect(record.evidence?.wayOut).toMatch(
-    /44 clean runs are needed. The proof has runs left: continue it with --resume/,
+    /44 clean runs are needed. The proof is not finished: continue it with --resume/,
   );
 });
