@@ -59,7 +59,7 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
     throw new AssayError(
       'bad-file',
       `there is no file ${resolve(file)}`,
-      'Check the path, and build the program if it needs that.',
+      'Check the path, and build the program if you have not built it yet.',
     );
   }
   const way = wayOf(program);

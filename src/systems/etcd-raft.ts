@@ -26,7 +26,7 @@ export default defineSystem({
         .default('read-index')
         .meta({ drawn: ['log', 'read-index', 'read-index', 'read-index'] })
         .describe(
-          'how reads are served: through the log, by ReadIndex as in etcd, or by a lease, which pauses and clocks can break',
+          'how reads are served: through the log, by ReadIndex as in etcd, or by a lease (unsafe under pauses and clock faults)',
         ),
       retryReads: flag(true)
         .meta({ drawn: [true, true, false] })
@@ -36,14 +36,14 @@ export default defineSystem({
         .default('inline')
         .meta({ drawn: ['inline', 'apart', 'async', 'async'] })
         .describe(
-          'apply entries before Advance, on another goroutine as in etcd, or with AsyncStorageWrites (from 3.6)',
+          'how entries are applied: before Advance, on another goroutine as in etcd, or with AsyncStorageWrites (from 3.6)',
         ),
       slowThread: z
         .enum(['apply', 'append'])
         .default('apply')
         .meta({ drawn: ['apply', 'apply', 'append'] })
-        .describe('the thread of AsyncStorageWrites that a slow state machine delays'),
-      syncCommit: flag(true).describe('sync a new commit index, although MustSync is false'),
+        .describe('with AsyncStorageWrites, which storage thread is delayed when a fault slows the state machine'),
+      syncCommit: flag(true).describe('sync each new commit index to disk, even when MustSync is false'),
       changes: z
         .enum(['v1', 'v2', 'joint'])
         .default('v1')
@@ -52,7 +52,7 @@ export default defineSystem({
           'change members by ConfChange, by ConfChangeV2, or through a joint configuration that the library ends automatically',
         ),
       stepDownOnRemoval: flag(true).describe(
-        'StepDownOnRemoval (from 3.6); otherwise the node transfers its leadership',
+        'StepDownOnRemoval (from 3.6): a removed leader steps down instead of transferring its leadership',
       ),
       forwardProposals: flag(true).describe('the opposite of DisableProposalForwarding'),
       detectFailures: flag(false).describe(
@@ -63,7 +63,7 @@ export default defineSystem({
       electionTimeoutMs: durationMs(500).describe(
         'shortest election timeout; ElectionTick is this time divided by the heartbeat interval',
       ),
-      heartbeatMs: durationMs(100).describe('time between ticks, each with a heartbeat'),
+      heartbeatMs: durationMs(100).describe('time between Raft ticks; the leader sends a heartbeat on each tick'),
       snapshotEntries: wholeNumber(50, { min: 1 }).describe('applied entries between snapshots'),
       trailingEntries: wholeNumber(20, { min: 0 }).describe(
         'number of entries that stay in the log after a snapshot covers them',
@@ -71,7 +71,7 @@ export default defineSystem({
       maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe('MaxSizePerMsg; an entry has about 70 bytes'),
       maxMessagesInFlight: wholeNumber(16, { min: 1 }).describe('MaxInflightMsgs'),
       maxBytesInFlight: limit([0, 100, 1000]).describe(
-        'MaxInflightBytes (from 3.6), at least one message; 0 is no limit',
+        'MaxInflightBytes (from 3.6): 0 for no limit, or at least the size of one message',
       ),
       maxBytesUncommitted: limit([0, 0, 300, 3000]).describe('MaxUncommittedEntriesSize; 0 is no limit'),
       maxBytesApplying: limit([0, 1, 200]).describe('MaxCommittedSizePerReady; 0 is the size of a message'),
@@ -84,7 +84,7 @@ export default defineSystem({
     })
     .refine(({ reads, checkQuorum }) => reads !== 'lease' || checkQuorum, {
       path: ['checkQuorum'],
-      message: 'must be true for reads by a lease',
+      message: 'must be true for lease reads',
     }),
   offers: OFFERS,
   defaultNodes: 3,

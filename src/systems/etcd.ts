@@ -59,12 +59,14 @@ const optionsSchema = z
       .enum(['default', 'true', 'false'])
       .default('default')
       .describe('ask for votes before raising the term; the default since 3.5'),
-    tickAdvance: flag(true).describe('a server that starts waits less for its first election'),
-    batchLimit: wholeNumber(10_000, { min: 1 }).describe('changes after which the database file is committed'),
+    tickAdvance: flag(true).describe('shorten the first election timeout after a server starts'),
+    batchLimit: wholeNumber(10_000, { min: 1 }).describe(
+      'number of changes after which etcd commits its database file',
+    ),
     batchInterval: z
       .enum(['5ms', '100ms', '2s', '30s'])
       .default('100ms')
-      .describe('time after which the database file is committed; a restart replays the rest from the log'),
+      .describe('time after which etcd commits its database file; a restart replays later changes from the log'),
     ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'binary of etcd' }),
   })
   .refine(...ONE_SERVER)

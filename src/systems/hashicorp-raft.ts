@@ -26,7 +26,7 @@ export default defineSystem({
       .default('log')
       .describe('how reads are served: through the log, or after VerifyLeader as in Consul'),
     electionTimeoutMs: durationMs(1000).describe(
-      'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of it',
+      'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of this time',
     ),
     commitTimeoutMs: durationMs(500).describe('CommitTimeout: how often an idle leader sends its commit index'),
     snapshotIntervalMs: durationMs(1000).describe('SnapshotInterval: time between checks of whether a snapshot is due'),
@@ -37,7 +37,7 @@ export default defineSystem({
     maxEntriesPerMessage: wholeNumber(64, { min: 1, max: 1024 }).describe('MaxAppendEntries'),
     pipeline: flag(true)
       .meta({ drawn: [true, true, true, false] })
-      .describe("the transport offers pipelines, as the library's own does"),
+      .describe("pipeline AppendEntries requests, as the library's own transport does"),
     fastHeartbeats: flag(true).describe(
       "heartbeats bypass the library's main loop, as with the library's own transport",
     ),
@@ -75,11 +75,13 @@ export default defineSystem({
       .describe('snapshots that FileSnapshotStore keeps'),
     snapshotPadding: wholeNumber(1_500_000, { min: 0 })
       .meta({ drawn: [0, ...Array(7).fill(1_500_000)] })
-      .describe('bytes added to each snapshot over TCP, to exceed the buffers of a connection'),
+      .describe('bytes of padding in each snapshot sent over TCP, so that the snapshot fills the socket buffers'),
     chores: z
       .enum(['none', 'calls', 'restarts'])
       .default('none')
-      .describe('occasionally call Snapshot and ReloadConfig, or on followers also Shutdown and NewRaft'),
+      .describe(
+        'extra library calls that nodes make occasionally: Snapshot and ReloadConfig, and optionally a follower restart (Shutdown, NewRaft)',
+      ),
     native: NATIVE_OPTION,
     source: sourceOption('hashicorp/raft'),
   }),

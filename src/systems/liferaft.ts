@@ -12,7 +12,7 @@ const FORGETS: Weakness = {
 export default defineSystem({
   name: 'liferaft',
   description:
-    'The unmodified npm package @markwylde/liferaft under a small key-value store, in the simulator. Install it and memdown.',
+    'The unmodified npm package @markwylde/liferaft under a small key-value store, in the simulator. Needs that package and memdown installed.',
   options: z.object({
     electionTimeoutMs: durationMs(150).describe('"election min"; "election max" is twice as long'),
     heartbeatMs: durationMs(50).describe("time between a leader's heartbeats"),

@@ -10,7 +10,8 @@ const STATUS_TIMEOUT_MS = 1000;
 
 export default defineSystem({
   name: 'maelstrom',
-  description: "Any program that speaks Maelstrom's protocol, lines of JSON on stdin and stdout: --bin ./node.py.",
+  description:
+    "Any program that speaks Maelstrom's protocol (JSON lines on stdin and stdout). Pass it with --bin ./node.py.",
   options: optionsSchema,
   offers: PLAIN_OFFERS,
   node: {

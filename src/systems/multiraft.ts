@@ -14,9 +14,7 @@ const defaults = DEFAULT_MULTI_RAFT_OPTIONS;
 const options = z
   .object({
     groups: wholeNumber(defaults.groups, { min: 1, max: 1000 }).describe('Raft groups that share the keys'),
-    rebalanceMs: durationMs(defaults.rebalanceMs).describe(
-      'time between two splits or moves of ranges; 0: the ranges stay as they are',
-    ),
+    rebalanceMs: durationMs(defaults.rebalanceMs).describe('how often a key range is split or moved; 0 means never'),
     mutant: mutantOption(MULTI_RAFT_MUTANTS),
     reads: z
       .enum(['log', 'read-index', 'lease'])
@@ -24,7 +22,7 @@ const options = z
       .describe('how reads are served: through the log, by ReadIndex, or by lease'),
     ...timeoutOptions(defaults.raft),
     snapshotEntries: wholeNumber(defaults.raft.snapshotEntries, { min: 1 }).describe(
-      'applied entries of a group between snapshots',
+      'number of entries that a Raft group applies between snapshots',
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
   })
@@ -32,7 +30,7 @@ const options = z
 
 export default defineSystem({
   name: 'multiraft',
-  description: 'Many Raft groups on the same nodes, each with some ranges of the keys, which split and move.',
+  description: 'Many Raft groups on the same nodes. Each group owns key ranges, which split and move between groups.',
   options,
   offers: [
     ...['read', 'write', 'cas', 'append', 'open', 'transfer'],

@@ -29,12 +29,14 @@ const optionsSchema = z
       .default('confirmed')
       .describe('which node answers reads; only confirmed reads are never stale'),
     history: wholeNumber(1, { min: 1, max: 64 }).describe(
-      'values of a key that the bucket keeps; a write deletes the oldest',
+      'number of values that the bucket keeps for each key; a write deletes the oldest',
     ),
     sync: z
       .enum(['periodic', 'always'])
       .default('periodic')
-      .describe('when a write reaches the disk; always needs NATS 2.10, and lets campaigns cut the power'),
+      .describe(
+        'when a write reaches the disk; the value `always` needs NATS 2.10, and lets campaigns inject power failures',
+      ),
     paddingBytes: wholeNumber(0, { min: 0, max: 1_000_000 })
       .meta({ drawn: [0, 250_000] })
       .describe('padding added to each value; NATS takes a snapshot after 8 MiB, or after two minutes'),

@@ -18,7 +18,7 @@ const options = z
     ),
     ...timeoutOptions(defaults),
     resendMs: durationMs(defaults.resendMs).describe(
-      'resend an entry if it is still missing when a message sent this much later has arrived',
+      'how long a later message may overtake an entry before the leader treats the entry as lost and resends it',
     ),
     snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe('executed entries between snapshots'),
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(

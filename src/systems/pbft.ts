@@ -35,7 +35,7 @@ const options = z
     authentication: z
       .enum(AUTHENTICATIONS)
       .default(defaults.authentication)
-      .describe('what authenticates messages of the normal case: Ed25519 signatures, or vectors of MACs'),
+      .describe('how normal-case messages are authenticated: Ed25519 signatures, or vectors of MACs'),
     reads: z
       .enum(PBFT_READ_MODES)
       .default('ordered')
@@ -44,7 +44,7 @@ const options = z
       'whether clients first send each request with MACs that are wrong for f replicas; no effect with signatures',
     ),
     lateDuplicates: flag(false).describe(
-      'clients send some answered requests again, and report the answer to that copy',
+      'clients resend some requests that were already answered, and record the second answer',
     ),
     mutant: z
       .enum(PBFT_MUTANTS.map(({ name }) => name))
@@ -76,7 +76,7 @@ const options = z
     maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
       .meta({ drawn: false })
       .describe(
-        'number of clients whose last reply a replica remembers; below the default, clients also often switch to new names',
+        'number of clients whose last reply a replica remembers; a value below the default also makes clients change their ids often',
       ),
   })
   .refine(({ checkpointInterval, logWindow }) => logWindow >= 2 * checkpointInterval, {

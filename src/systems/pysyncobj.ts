@@ -11,7 +11,7 @@ const optionsSchema = z
   .object({
     electionTimeoutMs: durationMs(400)
       .meta({ unit: 'ms', drawn: false })
-      .describe('raftMinTimeout; the other times are in proportion to it'),
+      .describe('raftMinTimeout; the other timeouts scale with this value'),
     fallbackMs: durationMs(30_000)
       .meta({ unit: 'ms', drawn: ['1s', '3s'] })
       .describe('leaderFallbackTimeout: a leader steps down after this time without a majority'),

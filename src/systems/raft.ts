@@ -47,10 +47,10 @@ const options = z
     maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
       .meta({ drawn: [8, 24, defaults.maxSessions, defaults.maxSessions] })
       .describe(
-        'maximum number of client sessions that nodes keep; below the default, clients register their sessions and often start new ones',
+        'maximum number of client sessions that nodes keep; a value below the default also makes clients register new sessions often',
       ),
     lateDuplicates: flag(false).describe(
-      'clients send some answered commands again, and report the answer to that copy',
+      'clients resend some commands that were already answered, and record the second answer',
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
     roaming: flag(false).describe(
@@ -65,7 +65,7 @@ const options = z
 
 export default defineSystem({
   name: 'raft',
-  description: 'The reference Raft over a key-value store, with known bugs as patches.',
+  description: 'The reference Raft over a key-value store, with known bugs that --mutant turns on.',
   options,
   offers: [
     ...['read', 'write', 'cas', 'append', 'txn', 'open', 'transfer'],

@@ -18,7 +18,7 @@ const optionsSchema = z
       .enum(['sentinel', 'watchdog', 'none'])
       .default('sentinel')
       .describe(
-        'what promotes a replica to master; sentinel: a majority of Sentinels; watchdog: each node promotes itself when it reaches no master, and clients prefer their own node; none: nothing',
+        'how a replica becomes master: sentinel (a majority of Sentinels promotes it), watchdog (it promotes itself when it reaches no master, and clients prefer their own node), or none (no failover)',
       ),
     sentinel: flag(true).describe('false is the same as --failover none'),
     replicas: z.coerce
@@ -26,19 +26,24 @@ const optionsSchema = z
       .int()
       .min(0)
       .default(0)
-      .describe('min-replicas-to-write: a master with fewer refuses writes'),
+      .describe('min-replicas-to-write: a master with fewer replicas than this refuses writes'),
     appendfsync: z
       .enum(['always', 'everysec'])
       .default('always')
       .describe('when a write reaches the disk: before its answer, or up to a second later'),
-    wait: z.coerce.number().int().min(0).default(0).describe('replicas that must have a write before it counts (WAIT)'),
+    wait: z.coerce
+      .number()
+      .int()
+      .min(0)
+      .default(0)
+      .describe('number of replicas that must acknowledge a write before it counts as successful (WAIT)'),
     rewriteBytes: wholeNumber(64 * 2 ** 20, { min: 1024 }).describe(
       'size from which the append-only file is rewritten',
     ),
     disklessSync: z
       .enum(['yes', 'no'])
       .default('yes')
-      .describe('whether a master sends its whole data without writing it to disk first'),
+      .describe('whether a master sends a full copy of its data to a replica without writing the copy to disk first'),
     ...ownServerOptions({ image: 'redis-server', bin: 'binary of redis-server' }),
   })
   .refine(...ONE_SERVER);

@@ -36,8 +36,12 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     byzantine: byzantineAbility(system),
     delay: ABLE,
     loss: ABLE,
-    duplicate: unable('between containers TCP drops duplicates, so no server would see them. Try --backend sim'),
-    reorder: unable('between containers TCP restores the order, so a server would only see a delay. Try --backend sim'),
+    duplicate: unable(
+      'containers communicate over TCP, and TCP drops duplicates, so no server would see them. Try --backend sim',
+    ),
+    reorder: unable(
+      'containers communicate over TCP, and TCP restores the order of packets, so a server would only see a delay. Try --backend sim',
+    ),
     'late-requests': unable(
       "clients connect directly to a container's port, so nothing can delay a request. Try --backend sim",
     ),
@@ -67,7 +71,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
   }
   if (!nodeTraitsOf(system).hosted) {
     abilities['clock-rate'] = unable(
-      `only Assay's own nodes have a port that sets the clock rate; ${system.name} has none`,
+      `in Docker, only Assay's own nodes can change their clock rate, and those of ${system.name} cannot`,
     );
   }
   const { immune } = server;

@@ -56,7 +56,7 @@ export async function companionImages(
     throw new AssayError(
       'unsupported',
       `In Docker, ${id} runs ${given} in Assay's base image, which lacks ${missing}`,
-      "Give it an `image` that has the program. An `image` can also list Debian packages: { packages: ['python3'] }. Or try --backend sim.",
+      "Give that machine an `image` that has the program. An `image` can also list Debian packages: { packages: ['python3'] }. Or try --backend sim.",
       { cause: error },
     );
   }

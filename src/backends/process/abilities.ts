@@ -15,8 +15,8 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     'bit-flip': unable('Assay does not know which files of the program have checksums'),
     'clock-jump': whyNoClockJumps === undefined ? ABLE : unable(whyNoClockJumps),
     'clock-rate': unable("a process's timers run on the kernel's clock, whose rate is the same for all processes"),
-    'transfer-leadership': unable('nodes that talk over stdin and stdout have no request to transfer leadership'),
-    'remove-member': unable('nodes that talk over stdin and stdout have no request to change the membership'),
+    'transfer-leadership': unable('Assay cannot ask nodes that talk over stdin and stdout to transfer leadership'),
+    'remove-member': unable('Assay cannot ask nodes that talk over stdin and stdout to change the membership'),
     upgrade: unable('all nodes run one program for the whole run'),
     byzantine: unable(
       'only the simulator can run two copies of a node, or copy its disk at one instant. Try --backend sim',
@@ -27,7 +27,7 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     reorder: ABLE,
     'late-requests': ABLE,
     'disk-error': noDisk,
-    'slow-apply': unable('nodes that talk over stdin and stdout have no request to slow their state machine'),
-    reset: unable('the nodes talk through Assay, without connections'),
+    'slow-apply': unable('Assay cannot ask nodes that talk over stdin and stdout to slow their state machine'),
+    reset: unable('the nodes talk through Assay, so they have no connections to reset'),
   };
 }

@@ -49,7 +49,7 @@ export class ProcessCluster implements Cluster {
   readonly faults: Faults;
   readonly facts: Readonly<Record<string, string>>;
   readonly address: AddressOf = () => {
-    throw new AssayError('plugin', 'nodes that read and write lines have no addresses', 'Use `requests`.');
+    throw new AssayError('plugin', 'nodes that talk over stdin and stdout have no addresses', 'Use `requests`.');
   };
   private readonly machines = new Map<NodeId, Machine>();
   private readonly wallClocks = new Map<NodeId, WallClock>();

@@ -35,7 +35,7 @@ export function commandOf({ file: name, args }: Program): Command {
     const where = name.includes('/') ? `there is no file ${file}` : `it is neither in ${process.cwd()} nor in PATH`;
     const wayOut = /\s/.test(name)
       ? 'Name only the program here, and give its arguments separately.'
-      : 'Check the path, and build the program if it needs that.';
+      : 'Check the path, and build the program if you have not built it yet.';
     throw cannotStart(name, where, wayOut);
   }
   if (stat.isDirectory()) {
@@ -104,7 +104,7 @@ function binaryOf(name: string, file: string): string {
 function firstLineFor(name: string): string {
   const interpreter = INTERPRETERS[name.slice(name.lastIndexOf('.') + 1)];
   return interpreter === undefined
-    ? 'Compile it and name the result, or begin a script with a line such as: #!/usr/bin/env python3'
+    ? 'Compile the program and pass the executable. If it is a script, begin it with a line such as: #!/usr/bin/env python3'
     : `Begin it with the line: #!/usr/bin/env ${interpreter}`;
 }
 

@@ -14,7 +14,7 @@ export async function examineProcesses(): Promise<{ needed: Requirement[]; optio
   const clock =
     'path' in library
       ? { name, ok: true, detail: library.path }
-      : { name, ok: false, detail: library.reason, wayOut: 'Runs skip this fault and report that.' };
+      : { name, ok: false, detail: library.reason, wayOut: 'Runs skip this fault and list it as skipped.' };
   return { needed: [await examineStart()], optional: [clock] };
 }
 

@@ -33,7 +33,7 @@ function likelyCause(
   log: readonly string[],
 ): string {
   if (log.some((line) => line.includes('/dev/stdout') && /no such device or address|ENXIO/i.test(line))) {
-    return 'Write to stdout without opening /dev/stdout, which does not work for a socket.';
+    return 'Write to stdout without opening /dev/stdout. Here stdout is a socket, which cannot be opened by its path.';
   }
   if (lastEnd?.exitCode !== undefined) {
     return (
@@ -50,6 +50,6 @@ function likelyCause(
     /^(python|pypy)|\.py$/.test(basename(path)),
   );
   return isPython
-    ? `${id} wrote nothing to its stdout. Python buffers that when it is a pipe: use print(…, flush=True).`
-    : `${id} wrote nothing to its stdout. Most languages buffer that when it is a pipe: flush it after each line.`;
+    ? `${id} wrote nothing to its stdout. Python buffers stdout when it is a pipe: use print(…, flush=True).`
+    : `${id} wrote nothing to its stdout. Most languages buffer stdout when it is a pipe: flush it after each line.`;
 }

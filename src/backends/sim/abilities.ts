@@ -50,7 +50,10 @@ export function abilitiesFor(
     reorder: ABLE,
     'disk-error': ABLE,
     'slow-apply': throughAdapter(system, 'slowApply'),
-    reset: (lacksTcp ?? hosted) ? unable(`the nodes of ${system.name} exchange messages, without connections`) : ABLE,
+    reset:
+      (lacksTcp ?? hosted)
+        ? unable(`the nodes of ${system.name} exchange messages, so they have no connections to reset`)
+        : ABLE,
     'late-requests': opensConnections
       ? unable(`the clients of ${system.name} use their own connections, where requests cannot be delayed`)
       : ABLE,

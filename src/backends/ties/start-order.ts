@@ -53,7 +53,11 @@ export function requireOrder(machines: readonly TiedMachine[]): void {
       }
       if (state === 'completed' && other.isNode) {
         const wayOut = `Wait until it is 'started' or 'healthy', or make ${name} an auxiliary machine (\`companions\`).`;
-        throw new AssayError('plugin', `${id} waits for the end of ${name}, which is a server`, wayOut);
+        throw new AssayError(
+          'plugin',
+          `${id} waits for the end of ${name}, which is a server and keeps running`,
+          wayOut,
+        );
       }
       if (state === 'healthy' && !other.healthCheck) {
         const wayOut = `Give ${name} a \`healthCheck\`, or wait until it is 'started'.`;

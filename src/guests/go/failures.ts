@@ -5,7 +5,7 @@ import type { Toolchain } from './toolchain.js';
 
 const LINES_SHOWN = 20;
 
-const BY_TAG = 'Put that code behind `//go:build !wasip1`, and a plain version behind `//go:build wasip1`.';
+const BY_TAG = 'Put that code behind `//go:build !wasip1`, and a portable replacement behind `//go:build wasip1`.';
 
 /** Advice for errors of the Go compiler. The first entry that matches Go's output is shown. */
 const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
@@ -21,11 +21,11 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
   { says: /flag provided but not defined|is not supported on wasip1/, wayOut: 'Leave that flag out.' },
   {
     says: /undefined: \S*(mmap|munmap|madvise|msync)|\/(b?bolt|badger|mmap-go)\b.*undefined/i,
-    wayOut: `WASI has no mmap, so bolt, bbolt and Badger do not compile. Give the simulator a store in plain files. ${BY_TAG}`,
+    wayOut: `WASI has no mmap, so bolt, bbolt and Badger do not compile. For the simulator, store the data in plain files. ${BY_TAG}`,
   },
   {
     says: /build constraints exclude all Go files|cgo|C source files not allowed/i,
-    wayOut: `That package is for other systems, or needs cgo, which WASI lacks. Use one in pure Go. ${BY_TAG}`,
+    wayOut: `That package is for other operating systems, or needs cgo, which WASI lacks. Use a package in pure Go. ${BY_TAG}`,
   },
   {
     says: /undefined: (syscall|unix)\./,
@@ -43,7 +43,7 @@ export function failureOf(folder: string, stderr: string, { missing }: Lookup, t
     missing.length > 0
       ? `It needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
       : (HINTS.find(({ says }) => says.test(stderr))?.wayOut ??
-        `Fix the errors that Go reports. If only this build fails, some files are for other systems or for cgo. ${BY_TAG}`);
+        `Fix the errors that Go reports. If a normal Go build works, some files need another operating system or cgo. ${BY_TAG}`);
   return new AssayError('bad-file', `Go cannot compile ${folder} for WASI:\n${said}`, wayOut);
 }
 

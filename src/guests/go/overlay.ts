@@ -95,6 +95,6 @@ export function misfit({ version }: Pick<Toolchain, 'version'>, reason: string):
   return new AssayError(
     'unsupported',
     `Assay cannot add the simulator's networking to ${version}: ${reason}`,
-    'It was tested with go1.21 to go1.26. Choose one of them, for example with GOTOOLCHAIN=go1.26.3, or update Assay.',
+    'Assay was tested with go1.21 to go1.26. Choose one of these versions, for example with GOTOOLCHAIN=go1.26.3, or update Assay.',
   );
 }

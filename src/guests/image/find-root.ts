@@ -94,7 +94,7 @@ async function sourceOf(wanted: Wanted): Promise<CachedImage | StandIn> {
   const root = handedOver(image) ?? rememberedImage(description) ?? (await standInFor(image, program, description));
   if (typeof root !== 'string') return root;
   if (process.env[IN_CONTAINER]) {
-    const what = `Assay runs in a container that has only the images that ${system} uses with the given options`;
+    const what = `Assay runs in a container and cannot load another image there. It has only the images that ${system} uses with the given options`;
     throw new AssayError(
       'unsupported',
       `${what}, and ${root}`,

@@ -18,7 +18,7 @@ export function pageKib(): number {
 export function counterLimit(processor: string = process.arch, kernel: string = release()): string | undefined {
   const [major = 0, minor = 0] = kernel.split('.').map((part) => Number.parseInt(part, 10));
   if (processor !== 'arm64' || major > 6 || (major === 6 && minor >= 12)) return undefined;
-  return 'code that is made at run time can read the real counter CNTVCT_EL0, which Linux traps only from 6.12';
+  return 'before Linux 6.12, JIT-compiled code can read the real time from the counter CNTVCT_EL0';
 }
 
 /** The facts of a run that are unusual about this machine. */

@@ -260,7 +260,7 @@ export class NativeProcess implements Guest {
         return void this.onPause?.(report);
       case 'seen':
       case 'seenThread':
-        throw new Error('the supervisor shows what nobody has asked for');
+        throw new Error('the supervisor sent data that Assay did not request');
       case 'spawnEnded':
         return void this.spawned.get(report.program)?.onEnd(report.code);
       case 'refused':
@@ -315,7 +315,10 @@ export class NativeProcess implements Guest {
       case 'killed':
         return { kind: 'crashed', reason: `was killed by ${signalName(report.signal)}`, stack: this.stackOf(report) };
       default:
-        invariant(report.kind === 'unsupported', () => 'the supervisor has buried a living process');
+        invariant(
+          report.kind === 'unsupported',
+          () => 'the supervisor reported the end of a process that is still running',
+        );
         this.isSupervised = false;
         return { kind: 'unsupported', what: report.what, wayOut: report.wayOut };
     }

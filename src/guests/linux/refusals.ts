@@ -43,16 +43,16 @@ function limitOf({ what, error }: Refusal): Limit {
   if (error === 'EROFS') {
     return {
       what: 'wants to change a file of the machine, which is read-only in the simulator',
-      wayOut: 'Let it write to its working folder, /assay/data.',
+      wayOut: 'Make the program write to its working folder, /assay/data.',
     };
   }
   if (!what.startsWith('/'))
     return {
       what: `needs ${what}, which the simulator refuses`,
-      wayOut: 'Turn that off. Or try --backend process or docker.',
+      wayOut: 'Turn that feature off in the program. Or try --backend process or docker.',
     };
   return {
     what: `needs a file in /proc or /sys that the simulator lacks: ${what}`,
-    wayOut: "Give it that file in the `files` of the adapter's command. Or try --backend process or docker.",
+    wayOut: "Supply that file in the `files` of the adapter's command. Or try --backend process or docker.",
   };
 }

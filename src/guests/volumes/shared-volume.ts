@@ -166,7 +166,7 @@ export class SharedVolume {
     if (!other || other.machine === machine || other.machine.incarnation !== other.incarnation) return undefined;
     if (!other.machine.alive || this.endedJobs.has(other.machine)) return undefined;
     return {
-      what: `locks ${path} in the volume ${this.name}, as ${other.machine.id} has done, but a lock does not reach other simulated machines`,
+      what: `locks ${path} in the volume ${this.name}, as ${other.machine.id} has done, but file locks do not work across simulated machines`,
       wayOut: 'Let the program work on a copy of the file. Or try --backend docker.',
     };
   }

@@ -75,7 +75,10 @@ export class Volumes {
     const named = all.findLast(({ mount }) => paths.some((path) => isWithin(path, mount.path)));
     const volumes = (named ? [named] : all).map(({ volume, mount }) => `${volume.name} at ${mount.path}`).join(', ');
     if (!named)
-      return { what, wayOut: `${wayOut} If the file is in a read-only volume (${volumes}), make that writable.` };
+      return {
+        what,
+        wayOut: `${wayOut} If the file is in a read-only volume (${volumes}), make that volume writable.`,
+      };
     return {
       what: `wants to change a file in the volume ${volumes}, which it has mounted read-only:\n${line}`,
       wayOut: 'Make the volume writable on that machine, or let the program write elsewhere.',

@@ -29,7 +29,7 @@ const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 512 };
 const PATIENCE = { metered: 12, unmetered: 2 } as const;
 
 const PLAIN_GO = {
-  why: "with a plain `go build`, Go's net connects only within its own process",
+  why: "with a plain `go build`, Go's net package connects only within its own process",
   wayOut: 'Compile it with `assay build go FOLDER`.',
 };
 

@@ -60,7 +60,8 @@ export class PostMortem {
         return {
           kind: 'unsupported',
           what: 'calls signal.Notify or profiles the CPU, for which Go waits in a busy loop under WASI',
-          wayOut: 'For signal.Notify, build it without -ldflags=-s. Do not start a profile.',
+          wayOut:
+            'If the program calls signal.Notify, build it without -ldflags=-s. If it profiles the CPU, turn profiling off.',
         };
       case 'outgrew':
         return crashed(outgrew(this.program.limits));

@@ -62,7 +62,7 @@ export class Figures implements Observer {
       ...(withheld > 0 && { duplicateRequestsWithheld: withheld }),
     };
     if (operations === 0) {
-      const summary = 'No operation ended, so there are no figures.';
+      const summary = 'No operation ended, so there are no statistics.';
       return { checker: FIGURES, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: counts };
     }
     const facts = {

@@ -2,7 +2,7 @@ import { durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { TOPOLOGIES } from './topology.js';
 
 export const optionsSchema = z.object({
-  bin: z.string().optional().describe('the program of a node: a path, or a command in PATH'),
+  bin: z.string().optional().describe('the program that each node runs: a path, or a command in PATH'),
   args: z.string().optional().describe("the program's arguments, as in a shell: \"--id 7 'two words'\""),
   lockStep: flag(false).describe('the program takes its time and its seed from the simulator'),
   native: flag(false).describe('the simulator runs a script under the real `node`, not in its sandbox'),
@@ -22,12 +22,19 @@ export const optionsSchema = z.object({
     .enum(['constant', 'uniform', 'exponential'])
     .default('constant')
     .describe('how the message delay varies'),
-  topology: z.enum(TOPOLOGIES).default('grid').describe('the neighbours that nodes of `broadcast` are given'),
-  duplicateRequests: flag(false).describe("faults may also duplicate a client's request that a node forwards"),
+  topology: z
+    .enum(TOPOLOGIES)
+    .default('grid')
+    .describe('the topology that Assay sends to the nodes in the `broadcast` workload'),
+  duplicateRequests: flag(false).describe(
+    'faults may also duplicate client requests that one node forwards to another',
+  ),
   mapping: z
     .string()
     .default('auto')
-    .describe("how to read the nodes' messages as Raft's: auto, none, tutorial, or a JSON file"),
+    .describe(
+      "how Assay recognizes Raft messages in order to check them: auto (detect them), none (skip the check), tutorial (named as in Maelstrom's Raft tutorial), or a JSON file with your own names",
+    ),
   maxMsgsPerOp: z.coerce
     .number()
     .min(0)

@@ -199,7 +199,7 @@ function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker
     isOwn: true,
     doubts(consumed, { unread, sent, nodes: followed }) {
       if (unread > 0) {
-        const needs = 'A Send needs `to`, a Receive `from`, and both a `message` with a `type`.';
+        const needs = 'A Send needs `to`, a Receive needs `from`, and both need a `message` with a `type`.';
         return { doubt: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
       }
       // Look for a sender that certainly left steps unrecorded. Other gaps are normal: traces that arrive independently

@@ -77,7 +77,8 @@ export function raftSurvey(
         inRunTime: true,
         memberChanges: memberChanges?.(),
       });
-      if (isOfEtcd) return 'the events of etcd-io/raft lack the terms and digests of entries, Durable and Apply';
+      if (isOfEtcd)
+        return 'the events of etcd-io/raft lack the terms and digests of entries, and include no Durable or Apply steps';
       const absent = [...survey.lacking, ...lacking];
       const lacks = [
         ...(absent.length > 0 ? [`lacks ${absent.join(', ')}`] : []),

@@ -164,7 +164,7 @@ class TraceEnd {
   private withWarning(result: CheckResult): CheckResult {
     const { lastNode, endUs, later } = this.end();
     if (this.watch.expectation === 'all' || !this.missesMostWrites()) return result;
-    const warning = `The last step, of ${lastNode}, is at ${showTime(endUs)}, and ${count(later, 'later write')} succeeded. If writes are steps of the specification, the trace ends early.`;
+    const warning = `The last step, of ${lastNode}, is at ${showTime(endUs)}, and ${count(later, 'later write')} succeeded. If your nodes should record a step for each write, the end of the trace is missing.`;
     return { ...result, caveat: 'warning', summary: `${result.summary} ${warning}` };
   }
 

@@ -14,7 +14,11 @@ export interface OwnServer {
 export function ownServerOptions(needs: { readonly image: string; readonly bin: string }) {
   return {
     image: z.string().min(1).optional().describe(`your own image, with ${needs.image}`),
-    bin: z.string().min(1).optional().describe(`your own ${needs.bin}, for Debian on the engine's machine`),
+    bin: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(`your own ${needs.bin}, built for Debian on the Docker host's architecture`),
   };
 }
 

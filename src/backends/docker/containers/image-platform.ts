@@ -11,8 +11,8 @@ export async function platformOfImage(engine: Engine, name: string): Promise<str
 export function wayToPlatform(image: ServerImage, tag: string, platform: string): string {
   const pull = (name: string) => `\`docker pull --platform ${platform} ${name}\``;
   if ('name' in image && !image.build) {
-    return `Get the right one: ${pull(tag)}, or \`docker build --platform ${platform} -t ${tag} .\`.`;
+    return `Get the image for this platform: ${pull(tag)}, or \`docker build --platform ${platform} -t ${tag} .\`.`;
   }
-  if (!('name' in image)) return `Assay builds it for the engine's platform, so use an engine on ${platform}.`;
+  if (!('name' in image)) return `Assay builds this image for the engine's platform, so use an engine on ${platform}.`;
   return `Remove any other \`--platform\` from its Dockerfile, run ${pull('BASE')} for its base image, and \`docker image rm ${tag}\`.`;
 }

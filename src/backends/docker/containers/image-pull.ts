@@ -42,7 +42,7 @@ export async function ensurePulled(
       const { platform } = await traitsOfEngine(engine);
       throw new AssayError(
         'image-build',
-        `The registry has the image ${name}, but not for ${platform}, on which the engine runs`,
+        `The registry has the image ${name}, but not for ${platform}, the platform of the Docker engine`,
         `Choose another tag, or build it: \`docker build --platform ${platform} -t ${name} .\`.`,
         { cause: error },
       );

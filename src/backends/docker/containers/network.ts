@@ -58,7 +58,7 @@ export async function createNetwork(
           },
         );
       }
-      onProgress(`waiting for another run, which has the addresses ${range.Subnet}`);
+      onProgress(`waiting for another run, which is using the addresses ${range.Subnet}`);
     }
   }
 }

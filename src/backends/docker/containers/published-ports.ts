@@ -35,7 +35,7 @@ export async function publishedPortsOf(engine: Engine): Promise<PublishedPorts> 
   if ('socketPath' in engine.endpoint) {
     return at(
       LOOPBACK,
-      'This engine does not share the loopback of this machine. Name the engine by an address of its machine: ' +
+      'This engine does not share the loopback of this machine. Use the address of the Docker host instead: ' +
         'DOCKER_HOST=tcp://HOST:2376, or ssh://USER@HOST.',
     );
   }
@@ -48,7 +48,7 @@ async function atEngine(host: string, engine: string): Promise<PublishedPorts> {
   });
   const wayOut =
     `The engine publishes the ports of containers at its own address, ${address}, with port numbers that it ` +
-    'chooses. Name the engine by an address of its machine and let these ports through its firewall, or use ' +
+    'chooses. Set DOCKER_HOST to the address of the Docker host and open those ports in its firewall, or use ' +
     'DOCKER_HOST=ssh://USER@HOST, which needs no open ports.';
   return at(isOfThisMachine(address) ? LOOPBACK : address, wayOut);
 }
@@ -72,7 +72,7 @@ function throughSsh(ssh: NonNullable<Engine['ssh']>): PublishedPorts {
   return {
     publishOn: LOOPBACK,
     wayOut:
-      'Assay reaches the ports through the SSH connection: its server must allow that (AllowTcpForwarding yes in sshd_config).',
+      'Assay reaches the ports through the SSH connection, so the SSH server must allow forwarding (AllowTcpForwarding yes in sshd_config).',
     async reach(ports) {
       const here = await ssh.forward(ports);
       opened.push({ here, ports });
@@ -87,7 +87,7 @@ function throughSsh(ssh: NonNullable<Engine['ssh']>): PublishedPorts {
 
 async function besideHarness(engine: Engine, own: Docker.ContainerInspectInfo): Promise<PublishedPorts> {
   const name = own.Name.slice(1);
-  const wayOut = `This program runs in the container ${name} of the same engine: start that container with --network host.`;
+  const wayOut = `Assay itself runs in the container ${name} of the same engine: start that container with --network host.`;
   if (own.HostConfig.NetworkMode === 'host') return at(LOOPBACK, wayOut);
   const info = (await engine.ask('describe itself', (docker) => docker.info())) as { OperatingSystem?: string };
   if (info.OperatingSystem === 'Docker Desktop') return at(LOOPBACK, wayOut, DESKTOP_NAME);

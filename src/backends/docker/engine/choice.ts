@@ -77,7 +77,7 @@ function tlsOfEnvironment(
     throw new AssayError(
       'no-engine',
       `DOCKER_CERT_PATH names ${named}, which contains neither ca.pem nor cert.pem and key.pem`,
-      'Name the folder with the certificates for clients; in GitLab CI that is /certs/client, shared with the service.',
+      'Name the folder with the client certificates. In GitLab CI, that is /certs/client, which the job must share with the Docker service.',
     );
   }
   return { ...files, verify };

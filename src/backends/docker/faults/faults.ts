@@ -72,15 +72,15 @@ export class DockerFaults implements Faults {
     if (!ability.able) {
       throw new AssayError(
         'unsupported',
-        `docker cannot do ${fault.kind} to ${this.options.system}: ${ability.reason}`,
+        `docker cannot inject the fault ${fault.kind} into ${this.options.system}: ${ability.reason}`,
       );
     }
     const companion = 'nodes' in fault ? fault.nodes.find((id) => this.options.companions.includes(id)) : undefined;
     if (companion !== undefined && fault.kind !== 'kill' && fault.kind !== 'pause') {
-      const wayOut = 'An auxiliary machine can be killed, paused or cut off. Or try --backend sim.';
+      const wayOut = 'An auxiliary machine can be killed, paused or cut off. For other faults, try --backend sim.';
       throw new AssayError(
         'unsupported',
-        `docker cannot do ${fault.kind} to the auxiliary machine ${companion}`,
+        `docker cannot inject the fault ${fault.kind} into the auxiliary machine ${companion}`,
         wayOut,
       );
     }

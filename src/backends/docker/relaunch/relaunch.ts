@@ -58,7 +58,7 @@ export class Relaunch {
     const engine = new Engine();
     await engine.mustAnswer();
     if (!/^(unix|npipe):/.test(engine.choice.address) || (await harnessContainer(engine))) {
-      throw new AssayError('no-engine', `the engine at ${engine.name} does not have the files that Assay sees`);
+      throw new AssayError('no-engine', `the engine at ${engine.name} cannot access the files on this machine`);
     }
     const traits = await traitsOfEngine(engine);
     requireSameArchitecture(traits);

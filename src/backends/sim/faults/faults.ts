@@ -116,7 +116,7 @@ export class SimFaults implements Faults {
       case 'reorder':
         return disturbLinks(clock, this.network, fault);
       case 'reset':
-        invariant(resets, () => 'reset was declared able for nodes without TCP');
+        invariant(resets, () => 'the simulator cannot reset connections of nodes that do not use TCP');
         return resets.inject(fault);
       case 'late-requests':
         return this.requests.late.inject(fault);

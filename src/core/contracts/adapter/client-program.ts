@@ -56,7 +56,7 @@ function clientOf(context: ClientContext<unknown>): ReturnType<System['client']>
   const wayOut = 'Reuse the client without wrapping it: `client: other.client`.';
   throw new AssayError(
     'plugin',
-    'an adapter wraps a `client` that is a program in a function, which is not supported',
+    'an adapter wraps a `client` in a function, which is not supported when that client is a program',
     wayOut,
   );
 }

@@ -15,7 +15,7 @@ const REQUIRED: Readonly<Record<Kind, readonly string[]>> = {
   program: ['program', 'protocol'],
 };
 
-const NO_PEER_PORTS = 'its adapter names no `peerPorts`, to which delays apply';
+const NO_PEER_PORTS = 'its adapter names no `peerPorts`, so Assay does not know which traffic to delay';
 
 /** The functions that already return a checked {@link NodeCommand}. */
 const completeCommands = new WeakSet<object>();

@@ -38,7 +38,7 @@ export function withoutGroups(written: Written, place: Place): Record<string, un
       const name = field === 'consistency' ? 'promises' : field;
       if (flat[name] !== undefined && !mayBeGained(name, flat)) {
         const wayOut =
-          'Set the field only once. To replace a field of a system that you copy with `...`, write it outside the group.';
+          'Set the field only once. If you copy a system with `...` and want to replace a field, write that field outside the group.';
         throw place.error(`has \`${field}\` both in \`${group}\` and outside it`, wayOut);
       }
       flat[name] = value;

@@ -128,7 +128,7 @@ export class TraceFileReader {
     throw new AssayError(
       'bad-file',
       `${this.firstUnknown.message}. Unknown in the trace: ${this.unknownWords.inWords()}`,
-      'Remove these lines, or use the words of `assay docs traces`. Other messages have the type "Other".',
+      'Remove these lines, or use the names listed in `assay docs traces`. Give any other message the type "Other".',
     );
   }
 
@@ -153,7 +153,7 @@ export class TraceFileReader {
     const why = this.format === 'etcd' ? 'Assay does not know' : `${TRACE_FORMAT} does not have`;
     return [
       ...notes,
-      ...this.otherKinds.notes('skipped lines of other kinds than trace'),
+      ...this.otherKinds.notes('skipped lines that are not trace events'),
       ...this.unknownFields.notes(`ignored fields that ${why}`),
     ];
   }

@@ -9,7 +9,9 @@ const index = count.describe('an index of the log, from 1; 0 means before the fi
 const first = z.number().int().min(1).describe('an index of the log, from 1');
 const term = count.describe('a term');
 const node = z.string().min(1).describe('a node of the cluster');
-const candidate = node.nullable().describe('the node that got the vote of this term; null: none');
+const candidate = node
+  .nullable()
+  .describe('the candidate that this node voted for in this term, or null if it has not voted');
 const digest = z.number().int().describe('digest of the command: equal digests mean equal commands');
 
 const stateHash = z
@@ -23,14 +25,17 @@ const configuration = z
   .object({
     voters: voters.describe('the servers that vote and whose copies of an entry count'),
     next: voters.optional().describe('in joint consensus: the voters of the next configuration'),
-    held: z.boolean().optional().describe('whether this joint configuration stays until another change is asked for'),
+    held: z
+      .boolean()
+      .optional()
+      .describe('whether this joint configuration stays until another membership change is requested'),
     learners: voters.optional().describe('servers that get all entries but do not vote'),
   })
   .readonly()
   .meta({ id: 'configuration' });
 const snapshotConfiguration = configuration
   .optional()
-  .describe('the configuration at the end of the snapshot; absent: all nodes vote');
+  .describe('the configuration at the end of the snapshot; if it is absent, all nodes vote');
 
 const entryRef = z.object({
   term,
@@ -64,10 +69,14 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
       },
     ),
     UpdateTerm: step('UpdateTerm', 'The node enters a later term because a message mentions it.', { term }),
-    BecomeFollower: step('BecomeFollower', 'The node follows the leader of its term; null: it does not know one.', {
-      term,
-      leader: node.nullable(),
-    }),
+    BecomeFollower: step(
+      'BecomeFollower',
+      'The node follows the leader of its term. The leader is null if the node does not know it.',
+      {
+        term,
+        leader: node.nullable(),
+      },
+    ),
     BecomePreCandidate: step('BecomePreCandidate', 'The node asks whether others would vote for it (thesis §9.6).', {
       term,
     }),
@@ -136,13 +145,17 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
     }),
     TransferLeadership: step(
       'TransferLeadership',
-      'The leader takes no more requests, to hand its leadership over to `target` (thesis §3.10).',
+      'The leader stops accepting requests and starts a leadership transfer to `target` (thesis §3.10).',
       { term, target: node },
     ),
     ResumeLeadership: step('ResumeLeadership', 'A transfer failed, and the leader takes requests again.', { term }),
-    UseConfiguration: step('UseConfiguration', 'The node counts votes and copies by this configuration from now on.', {
-      configuration,
-    }),
+    UseConfiguration: step(
+      'UseConfiguration',
+      'From now on, the node uses this configuration for election and commit quorums.',
+      {
+        configuration,
+      },
+    ),
     Send: step('Send', 'A message leaves the node.', { to: node, message }),
     Receive: step('Receive', 'The node starts to handle a message. The steps that result from it come later.', {
       from: node,
@@ -176,7 +189,7 @@ void drifted;
 
 const rpcNumber = count
   .optional()
-  .describe('seen from the network: a number that a request shares with its duplicates and its answers');
+  .describe('in a trace recorded by the network: a number that a request shares with its duplicates and its answers');
 
 const raftMessages = [
   z.object({
@@ -190,7 +203,7 @@ const raftMessages = [
   }),
   z.object({
     type: z.literal('RequestVoteResponse'),
-    term: term.describe('of a granted pre-vote: the term of the request'),
+    term: term.describe('if a pre-vote is granted: the term of the request'),
     preVote: z.boolean().optional(),
     granted: z.boolean().optional(),
     rpcNumber,
@@ -206,7 +219,9 @@ const raftMessages = [
       .array(partialEntryRef)
       .readonly()
       .optional()
-      .describe('seen from the network, with `entryCount`: the last entries, if the sender has sent the others before'),
+      .describe(
+        'in a trace recorded by the network: only the entries that were not sent before; `entryCount` gives the full number',
+      ),
     leaderCommit: index.optional(),
     rpcNumber,
   }),
@@ -214,8 +229,10 @@ const raftMessages = [
     type: z.literal('AppendEntriesResponse'),
     term,
     success: z.boolean().optional(),
-    matchIndex: index.optional().describe('of an acceptance: up to here, the log is durable and equal to the leader’s'),
-    prevLogIndex: index.optional().describe('of a rejection: `prevLogIndex` of the rejected message'),
+    matchIndex: index
+      .optional()
+      .describe('on success: the index up to which the follower’s log is durable and matches the leader’s log'),
+    prevLogIndex: index.optional().describe('on rejection: the `prevLogIndex` of the rejected message'),
     rpcNumber,
   }),
   z.object({
@@ -255,8 +272,8 @@ const stateSchema = z
     role: z.enum(['follower', 'pre-candidate', 'candidate', 'leader']).optional(),
     term: term.optional(),
     votedFor: candidate.optional(),
-    lastIndex: index.optional().describe('of the last entry in the log'),
-    lastTerm: term.optional().describe('of the last entry in the log'),
+    lastIndex: index.optional().describe('index of the last entry in the log'),
+    lastTerm: term.optional().describe('term of the last entry in the log'),
     commitIndex: index.optional(),
     applied: index.optional(),
     voters: z
@@ -278,9 +295,9 @@ export const RECORDED = {
   commits: 'each advance of the commit index (AdvanceCommit)',
   sends: 'each sent message',
   receives: 'each received message',
-  votes: 'each received RequestVote and RequestVoteResponse, if other received messages may be missing',
+  votes: 'each received RequestVote and RequestVoteResponse (for traces that omit other received messages)',
   acknowledgements:
-    'each received AppendEntriesResponse that raises its sender’s matchIndex, if other received messages may be missing',
+    'each received AppendEntriesResponse that raises its sender’s matchIndex (for traces that omit other received messages)',
   durability: 'each completed sync (Durable)',
 } as const;
 export type Recorded = keyof typeof RECORDED;
@@ -295,11 +312,17 @@ const headerSchema = z
       .array(z.enum(Object.keys(RECORDED) as [Recorded, ...Recorded[]]))
       .readonly()
       .optional()
-      .describe('what every node records completely; default: every class that occurs in the node’s trace'),
+      .describe(
+        'the classes of events that nodes record without gaps; by default, every class that occurs in a node’s trace',
+      ),
     network: z
-      .object({ durable: z.boolean().describe('whether the nodes are meant to keep term, vote and log in a restart') })
+      .object({
+        durable: z.boolean().describe('whether the nodes are meant to keep term, vote and log across a restart'),
+      })
       .optional()
-      .describe('present if the network recorded the trace: all starts, sends and deliveries, in one order'),
+      .describe(
+        'present if the network recorded the trace, which then has all node starts, sends and deliveries in one global order',
+      ),
   })
   .describe('Optional first line: the version of the format, and facts that a reader cannot infer.');
 export type TraceHeader = z.output<typeof headerSchema>;

@@ -88,7 +88,7 @@ export class Modules {
     const path = isUrl ? fileURLToPath(specifier) : posix.resolve(this.pathOf(from), '..', specifier);
     const paths = [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, 'ts')];
     const found = isUrl || /^[./]/.test(specifier) ? paths.map((each) => this.at(each)).find(Boolean) : undefined;
-    const wayOut = `The simulator reads all code before the run. Name it in ${from.name}: ${kind}('…') with a plain string.`;
+    const wayOut = `The simulator reads all code before the run. Name the module in ${from.name}: ${kind}('…') with a plain string.`;
     return found ?? this.system.refuse(`loads '${specifier}', a module whose name it computes`, wayOut);
   }
 

@@ -34,7 +34,7 @@ export class Failed {
 export class Refused extends Error {
   constructor(
     what: string,
-    readonly wayOut = 'Do without it, or try --backend process.',
+    readonly wayOut = 'Avoid that feature, or try --backend process.',
   ) {
     super(what);
   }

@@ -30,7 +30,9 @@ export class Backward {
       return this.stay('Set a breakpoint or a watchpoint to go back to.');
     const ofWay = legsTo(from).map(({ move }) => ({ watchpoints: move.kind === 'watchpoint' ? move.touched : [] }));
     if (joined(traps, ...ofWay).watchpoints.length > MOST_WATCHPOINTS)
-      return this.stay('Assay needs a watchpoint to find this position again. Watch at most 8 bytes for now.');
+      return this.stay(
+        'Assay needs one of the two watchpoints for itself, to go back from here. Watch at most 8 bytes for now.',
+      );
     const key = JSON.stringify(traps);
     if (this.known?.key !== key || this.known.at !== from || this.known.hits.length === 0) {
       const hits: Hit[] = [];
@@ -111,7 +113,7 @@ export class Backward {
   private stayAtCall(): Halt {
     return this.stay(
       'Assay steps back only in the thread that has stopped, and not over its last system call or signal. ' +
-        'Set a breakpoint before that, and use reverse-continue.',
+        'Set a breakpoint at the earlier code, and use reverse-continue.',
     );
   }
 

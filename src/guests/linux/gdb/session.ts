@@ -41,7 +41,11 @@ export class GdbSession {
   constructor(private readonly options: GdbOptions) {
     if (process.env[IN_CONTAINER]) {
       const wayOut = 'Use --stacks, or open a --core in gdb. For breakpoints, run Assay on Linux with user namespaces.';
-      throw new AssayError('unsupported', "neither your terminal nor an editor reaches Assay's container", wayOut);
+      throw new AssayError(
+        'unsupported',
+        'Assay runs in a container here, which neither your terminal nor an editor can connect to',
+        wayOut,
+      );
     }
     if (options.port !== undefined) return;
     this.gdb = findInPath('gdb');
@@ -103,7 +107,7 @@ export class GdbSession {
     const symbols = goSymbolsFor(onMachine);
     const attach = `target remote ${connection.address}`;
     if (symbols)
-      note(`${basename(onMachine)} is stripped. gdb gets its functions and lines from Go's table, but no variables.`);
+      note(`${basename(onMachine)} is stripped. gdb can show its functions and line numbers, but no variables.`);
     for (const other of others) note(`${node} also runs ${other}: --gdb ${node}:${other}`);
     this.restoreSignals = leaveSignals(gdb !== undefined);
     if (gdb === undefined) {

@@ -45,9 +45,11 @@ export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): Code |
     isListed: (name) => !UNNAMED.test(name),
     limitsOf(counted) {
       const unknown = unknownVersion(elf, binary);
-      const unseen = `Assay cannot read where ${binary} has inlined functions, so it cannot see them. To see them, build it with \`-gcflags=all=-l\`.`;
+      const unseen = `Assay cannot read where ${binary} has inlined functions, so it cannot see those functions. To turn inlining off, build the program with \`-gcflags=all=-l\`.`;
       return [
-        ...(unknown ? [`${unknown} Its functions may be misread; \`packages: []\` in the adapter ignores them.`] : []),
+        ...(unknown
+          ? [`${unknown} Its functions may be misread. To ignore them, set \`packages: []\` in the adapter.`]
+          : []),
         ...(counted.some(({ inlined }) => !inlined) ? [unseen] : []),
       ];
     },

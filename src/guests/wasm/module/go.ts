@@ -65,7 +65,7 @@ function unwindingPatch(outline: Outline): Patch | string {
   const minor = Number(goVersion?.split('.')[1]);
   if (!(minor >= KNOWN.oldest && minor <= KNOWN.newest))
     return `the fast path knows go1.${KNOWN.oldest} to go1.${KNOWN.newest}, not ${minor ? goVersion : 'this version'}`;
-  const strange = 'its code is not as the Go compiler leaves it';
+  const strange = 'its code differs from the usual output of the Go compiler';
   const ownBodies = bodiesOf(outline);
   const bodyOf = (index = -1) => ownBodies[index - imports.length];
   // Find `wasm_pc_f_loop` as the last call in `_start`, because the module's names may have been stripped.

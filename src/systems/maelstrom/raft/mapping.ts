@@ -87,7 +87,7 @@ const EXAMPLE = '{"AppendEntries": {"type": "replicate", "leaderCommit": "commit
  * @throws AssayError `bad-file`, naming the file and the field
  */
 export function parseMapping(text: string, file: string): Mapping {
-  const wayOut = `A mapping names what differs from Maelstrom's tutorial, such as ${EXAMPLE}.`;
+  const wayOut = `A mapping lists the message and field names that differ from Maelstrom's tutorial, such as ${EXAMPLE}.`;
   let json: unknown;
   try {
     // `trim` also removes a byte order mark.

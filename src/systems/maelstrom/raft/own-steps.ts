@@ -86,7 +86,7 @@ export class OwnSteps implements Observer {
         ? [parts.lead, ...excusedIn(result), `Checked in full: ${count(parts.checked.length, 'rule')}.`]
         : [result.summary]),
       ...(this.late > 0
-        ? [`The last ${count(this.late, 'step')} did not fit ${file.name}, and were not checked.`]
+        ? [`The last ${count(this.late, 'step')} exceeded the size limit of ${file.name}, and were not checked.`]
         : []),
     ].join(' ');
     const described = { ...result, summary, facts: { trace: file.name, ...result.facts } };

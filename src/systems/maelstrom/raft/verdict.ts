@@ -44,13 +44,16 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   if (tally.judged === 0) {
     if (!isAsked && workload !== 'lin-kv' && tally.unreadable === 0) return undefined;
     if (tally.others + tally.unreadable === 0)
-      return notJudged('No messages were checked: the nodes sent each other none of their own.', 'thin-evidence');
+      return notJudged(
+        'No messages were checked: the nodes sent each other no messages of their own protocol.',
+        'thin-evidence',
+      );
     const which = isAsked ? 'the mapping' : "the names of Maelstrom's Raft tutorial";
     const why = `No messages were checked: none matches ${which}${tally.others > 0 ? ` (${others})` : ''}.`;
     return notJudged(isAsked ? say(why) : say(why, `${HOW}.`), 'undecided');
   }
   if (translator.others.ofInstance !== undefined) {
-    const why = `their field \`${translator.others.ofInstance}\` suggests several instances of Raft, and a trace has only one`;
+    const why = `their field \`${translator.others.ofInstance}\` suggests several instances of Raft, and Assay can check only one`;
     return { ...notJudged(`No messages were checked: ${why}.`, 'undecided'), facts: {} };
   }
 
@@ -65,7 +68,9 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     const forgot =
       !evidence.durable && tally.firstRestartUs !== undefined && tally.firstRestartUs <= (worst.fromUs ?? 0);
     const cause = forgot
-      ? ['Nodes had been killed, without --durable. Raft is safe only if they keep term, vote and log.']
+      ? [
+          'Nodes had been killed in a run without --durable. Raft is safe only if nodes keep their term, vote and log across a restart.',
+        ]
       : [];
     const summary = say(`The messages show a violation of Raft (${rules}): ${worst.title}.`, ...cause);
     const unproven = allMarked(

@@ -33,7 +33,7 @@ const workload = defineWorkload({
   description: 'Sends messages to logs, polls them and commits offsets. No message may be lost, skipped or reordered.',
   options: z.object({
     keys: wholeNumber(4, { min: 1, max: MOST_KEYS }).describe('logs in use at a time'),
-    uses: numberOption(16, { min: 1 }).describe('messages in a log before a new one replaces it'),
+    uses: numberOption(16, { min: 1 }).describe('number of messages sent to a log before clients switch to a new log'),
     rest: REST,
   }),
   needs: ['send', 'poll', 'assign', FINAL_POLL],

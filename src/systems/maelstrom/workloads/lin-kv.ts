@@ -23,7 +23,7 @@ const workload = defineWorkload({
   description: 'Reads, writes and compare-and-sets of integer keys. Each key must be linearizable.',
   options: z.object({
     keys: wholeNumber(5, { min: 1, max: MOST_KEYS }).describe('keys in use at a time'),
-    uses: numberOption(1000, { min: 1 }).describe('operations on a key before a new one replaces it'),
+    uses: numberOption(1000, { min: 1 }).describe('number of operations on a key before clients switch to a new key'),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
     cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of compare-and-sets among the updates'),
   }),

@@ -8,8 +8,8 @@ const LIMIT = durationMs(0).unwrap().optional().meta({ unit: 'ms' });
 
 const options = z.object({
   rest: REST,
-  maxMedian: LIMIT.describe('limit on the median time until every read shows an element'),
-  maxLatency: LIMIT.describe('limit on the longest time until every read shows an element'),
+  maxMedian: LIMIT.describe('limit on the median time until a new element appears in every read'),
+  maxLatency: LIMIT.describe('limit on the longest time until a new element appears in every read'),
 });
 
 /** @param f the operation that adds an element */

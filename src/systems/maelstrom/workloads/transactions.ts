@@ -17,7 +17,7 @@ const options = z.object({
   isolation: ISOLATION,
   keys: wholeNumber(10, { min: 1, max: MOST_KEYS }).describe('keys in use at a time'),
   steps: wholeNumber(4, { min: 1 }).describe('largest number of steps in a transaction'),
-  uses: wholeNumber(16, { min: 1 }).describe('writes to a key before a new one replaces it'),
+  uses: wholeNumber(16, { min: 1 }).describe('number of writes to a key before clients switch to a new key'),
 });
 
 type Model = 'list-append' | 'rw-register';

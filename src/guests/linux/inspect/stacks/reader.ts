@@ -38,7 +38,7 @@ export class StackReader {
     const { stacks, notes } = nativeStacks(program, threads);
     if (language === undefined) return { stacks, notes };
     const why = dumpOf(program)
-      ? "The runtime's own stack dump would end the replay. To get that dump, use --stacks without --gdb and --exec."
+      ? 'Assay did not ask the language runtime for a stack dump, because that would end the replay. To get that dump, use --stacks without --gdb and --exec.'
       : "The runtime cannot print your program's frames here.";
     return { stacks, notes: [...notes, `These are the frames of the runtime of ${language}. ${why}`] };
   }
