@@ -41,7 +41,7 @@ export default defineNemesis({
       .default('any')
       .meta({ drawn: false })
       .describe(
-        'how a twin (a second copy of a traitor) starts; copy: the traitor and its twin immediately talk to separate groups of nodes; meeting: the twin first talks to all honest nodes while clients wait; first: like meeting, but the first twin starts before the workload',
+        'how to start a twin (a second copy of a traitor); copy: the traitor and its twin immediately talk to separate groups of nodes; meeting: the twin first talks to all honest nodes while clients wait; first: like meeting, but the first twin starts before the workload',
       ),
     cut: z
       .enum(['any', 'true', 'false'])

@@ -17,7 +17,9 @@ export default defineNemesis({
     kind: z
       .enum(['any', 'jump', 'rate'])
       .default('any')
-      .describe('jump: the wall clock jumps; rate: the monotonic clock runs faster or slower; any: both in turn'),
+      .describe(
+        'jump: the wall clock jumps; rate: the monotonic clock runs faster or slower; any: alternate between jump and rate',
+      ),
     jump: durationMs(60_000).describe('largest jump, forward or back'),
     rate: numberOption(0, { min: 0 }).describe(
       'speed of the monotonic clock; 2 is twice as fast, 0 chooses a random speed from 0.5 to 2',

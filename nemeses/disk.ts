@@ -35,7 +35,7 @@ export default defineNemesis({
       .default('any')
       .meta({ undrawn: SURVIVABLE })
       .describe(
-        'which fault; any: full, slow, unreadable and bit-flip in turn; slow-apply slows only the state machine',
+        'which disk fault to inject; any: full, slow, unreadable and bit-flip in turn; slow-apply: slow down only the state machine',
       ),
     delay: durationMs(200)
       .refine((delay) => delay >= 20, 'must be 20ms or more, because a healthy disk may take almost as long')
@@ -50,7 +50,9 @@ export default defineNemesis({
       .enum(['kept', 'dropped'])
       .default('kept')
       .meta({ drawn: false })
-      .describe('whether a later sync writes the bytes whose sync has failed; ext4 and XFS drop them'),
+      .describe(
+        'after a sync fails, whether a later sync still writes the unsynced bytes; ext4 and XFS drop those bytes',
+      ),
   }),
   needs: ({ kind }) => (kind === 'any' ? KINDS : [kind]).map((each) => FAULT_OF[each]),
   ignores({ kind }) {

@@ -25,7 +25,7 @@ export default defineNemesis({
       .default('any')
       .meta({ undrawn: ['reset'] })
       .describe(
-        "which fault; any: delay, loss, duplicate and reorder in turn; late-requests holds back clients' requests, and reset breaks one connection",
+        "which network fault to inject; any: delay, loss, duplicate and reorder in turn; late-requests holds back clients' requests, and reset breaks one connection",
       ),
     links: z
       .enum(['any', 'all', 'one-node'])
@@ -34,9 +34,9 @@ export default defineNemesis({
     delay: durationMs(100)
       .refine(
         (delay) => delay <= LONGEST_DELAY_MS,
-        'must be 10s or less, because a longer delay is like a cut; see the nemesis partition',
+        'must be 10s or less, because a longer delay acts like a partition; use the nemesis partition for that',
       )
-      .describe('mean delay to add; for reorder and late-requests, how much later a message arrives'),
+      .describe('mean delay to add; with kind=reorder or kind=late-requests, how long a message is held back'),
     probability: numberOption(0.3, { min: 0, max: 1 }).describe(
       'share of messages that are lost, duplicated, reordered or late',
     ),

@@ -56,7 +56,7 @@ export default defineNemesis({
         'the shapes that shape=any chooses from; jepsen: one node, less than a third, halves and majorities-ring',
       ),
     follow: durationMs(0).describe(
-      'for isolate-leader and leader-minority: cut off each new leader too, at most this long after it appears; 0: do not cut off new leaders',
+      'for isolate-leader and leader-minority: also cut off each new leader within this time of its election; 0: do not cut off new leaders',
     ),
     breaks: durationMs(0).describe(
       'in the simulator, how long a connection may stall before it times out; 0: as on Linux, after 15 minutes',

@@ -27,14 +27,14 @@ export default defineNemesis({
       .default('none')
       .meta({ drawn: false })
       .describe(
-        'additional disk damage, in the simulator; usual and any choose the damage at random for each power failure',
+        'additional disk damage, in the simulator; the values "usual" and "any" choose the damage at random for each power failure',
       ),
     without: z
       .string()
       .regex(new RegExp(`^${KIND}(\\+${KIND})*$`), 'must be kinds of damage, such as sectors+backlog')
       .optional()
       .meta({ drawn: false })
-      .describe('kinds of damage to exclude, such as sectors+backlog'),
+      .describe('kinds of disk damage to exclude, such as sectors+backlog'),
   }),
   needs: () => ['power'],
   damagesFiles: ({ damage }) => damage !== 'none',

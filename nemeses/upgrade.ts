@@ -11,10 +11,10 @@ export default defineNemesis({
       .string()
       .default('')
       .refine((text) => changesOf(text).every((change) => CHANGE.test(change)), {
-        message: `must be OPTION=VALUE, several joined by "${SEPARATOR}"`,
+        message: `must be OPTION=VALUE, or several such pairs joined by "${SEPARATOR}"`,
       })
       .describe(
-        `options of the system to change, such as reads=lease${SEPARATOR}snapshot-entries=50; default: its version`,
+        `options of the system to change, such as reads=lease${SEPARATOR}snapshot-entries=50; by default, the version changes`,
       ),
     stay: flag(false).describe('whether all nodes are eventually upgraded and stay upgraded until the run ends'),
   }),

@@ -15,7 +15,9 @@ export default defineWorkload({
   description: 'Increments counters and reads them. No acknowledged increment may be lost or happen twice.',
   options: z.object({
     keys: numberOption(5, { min: 1 }).describe('counters in use at a time'),
-    uses: numberOption(200, { min: 1 }).describe('operations on a counter before a new one replaces it'),
+    uses: numberOption(200, { min: 1 }).describe(
+      'number of operations on a counter before clients move to a new counter',
+    ),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
     most: wholeNumber(1, { min: 1 }).describe('largest increment'),
   }),

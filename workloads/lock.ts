@@ -22,7 +22,7 @@ export default defineWorkload({
       'mean number of times that a holder renews its lock before it releases the lock or crashes',
     ),
     hold: durationMs(0).describe(
-      'how long each holder stalls and relies on its lock without renewing it; with more than `ttl`, two clients hold a lock at once, which no server can prevent',
+      'how long each holder stalls and relies on its lock without renewing it; if the stall is longer than `ttl`, two clients hold a lock at once, which no server can prevent',
     ),
   }),
   needs: ['acquire', 'renew', 'release'],

@@ -23,10 +23,14 @@ export default defineWorkload({
   description:
     'Writes each register once and reads groups of them in one transaction. All clients must agree on which write came first.',
   options: z.object({
-    keys: numberOption(2, { min: 1 }).describe('groups of registers in use at a time'),
+    keys: numberOption(2, { min: 1 }).describe('number of register groups in use at a time'),
     size: wholeNumber(3, { min: 2 }).describe('registers in each group'),
-    uses: numberOption(12, { min: 1 }).describe('transactions on a group before a new group replaces it'),
-    bursts: flag(false).describe('write all registers of one group at once, and read it until these writes have ended'),
+    uses: numberOption(12, { min: 1 }).describe(
+      'number of transactions on a group of registers before clients move to a new group',
+    ),
+    bursts: flag(false).describe(
+      'write all registers of one group at once, and keep reading the group until these writes have ended',
+    ),
   }),
   needs: ['txn'],
   onlyTogether: true,

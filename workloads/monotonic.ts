@@ -27,9 +27,11 @@ export default defineWorkload({
   description:
     'Increments counters and reads groups of them in one transaction. No counter may decrease, and all clients must see them grow in the same order.',
   options: z.object({
-    keys: numberOption(2, { min: 1 }).describe('groups of counters in use at a time'),
+    keys: numberOption(2, { min: 1 }).describe('number of counter groups in use at a time'),
     size: wholeNumber(3, { min: 1 }).describe('counters in each group'),
-    uses: numberOption(200, { min: 1 }).describe('operations on a group before a new group replaces it'),
+    uses: numberOption(200, { min: 1 }).describe(
+      'number of operations on a group of counters before clients move to a new group',
+    ),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
   }),
   needs: ['increment', 'txn'],

@@ -14,9 +14,11 @@ export default defineWorkload({
   description: 'Reads and writes several registers, with compare-and-sets if the system offers them.',
   options: z.object({
     keys: numberOption(5, { min: 1 }).describe('registers in use at a time'),
-    uses: numberOption(1000, { min: 1 }).describe('operations on a register before a new one replaces it'),
+    uses: numberOption(1000, { min: 1 }).describe(
+      'number of operations on a register before clients move to a new register',
+    ),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
-    cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of compare-and-sets among the updates'),
+    cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of updates that are compare-and-sets'),
     values: z
       .enum(['unique', 'few', 'boundary'])
       .default('unique')

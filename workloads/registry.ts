@@ -16,7 +16,9 @@ export default defineWorkload({
     'Registers service instances with leases, keeps them alive and discovers them. An instance must be found while its lease is valid, and must disappear soon after the lease expires.',
   options: z.object({
     services: numberOption(2, { min: 1 }).describe('services in use'),
-    instances: numberOption(5, { min: 1 }).describe('instances of a service that are kept alive at a time'),
+    instances: numberOption(5, { min: 1 }).describe(
+      'number of instances of each service that are kept alive at a time',
+    ),
     ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of an instance's lease, without renewals"),
     discoveries: numberOption(0.5, { min: 0, max: 1 }).describe('share of discoveries'),
     renewals: numberOption(40, { min: 1 }).describe(

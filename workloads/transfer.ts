@@ -18,7 +18,9 @@ export default defineWorkload({
     balance: wholeNumber(100, { min: 0 }).describe('initial balance of each account'),
     amount: wholeNumber(50, { min: 1 }).describe('largest amount of a transfer'),
     keys: numberOption(5, { min: 1 }).describe('ledgers in use at a time'),
-    uses: numberOption(200, { min: 1 }).describe('operations on a ledger before a new one replaces it'),
+    uses: numberOption(200, { min: 1 }).describe(
+      'number of operations on a ledger before clients move to a new ledger',
+    ),
     reads: numberOption(0.3, { min: 0, max: 1 }).describe('share of reads'),
   }),
   needs: ['open', 'read', 'transfer'],

@@ -23,9 +23,15 @@ export default defineWorkload({
   description:
     'Changes items and watches them, starting at known revisions. Watchers must receive every change once, in order and without gaps.',
   options: z.object({
-    topics: numberOption(2, { min: 1 }).describe('groups of items that are watched'),
-    items: numberOption(5, { min: 1 }).describe('items in a topic; up to three of them change in one revision'),
-    watchers: numberOption(3, { min: 1 }).describe('watchers of a topic, each of which resumes where it stopped'),
+    topics: numberOption(2, { min: 1 }).describe(
+      'number of topics; a topic is a group of items that are watched together',
+    ),
+    items: numberOption(5, { min: 1 }).describe(
+      'number of items in a topic; up to three of them change in one revision',
+    ),
+    watchers: numberOption(3, { min: 1 }).describe(
+      'number of watchers of a topic; each watcher resumes where it stopped',
+    ),
     watches: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of watches'),
     restarts: numberOption(0.2, { min: 0, max: 1 }).describe('share of watches that start again from an old revision'),
     progress: numberOption(0, { min: 0, max: 1 }).describe(
@@ -33,7 +39,9 @@ export default defineWorkload({
     ),
     life: durationMs(0)
       .meta({ lifeOf: 'watch' })
-      .describe('a third of the clients keep each watch open for up to this time; 0: all watches are brief'),
+      .describe(
+        'longest time that a watch stays open, for the third of the clients that use long watches; 0: all watches are brief',
+      ),
     compactions: numberOption(0.01, { min: 0, max: 0.5 }).describe(
       'share of operations that are compactions, which delete the history before a revision',
     ),

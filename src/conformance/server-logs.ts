@@ -75,7 +75,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
     return { ...common, verdict, summary, facts };
   }
   if (verdict === 'unknown') {
-    const summary = `The servers' logs contain too little to check them against Raft's specification.${missing}`;
+    const summary = `The servers' logs contain too little information to check them against Raft's specification.${missing}`;
     const reason = decisive[0]?.summary ?? 'They mention no Raft group.';
     return { ...common, verdict: 'valid', caveat: 'not-judged', summary, facts: { ...facts, reason } };
   }

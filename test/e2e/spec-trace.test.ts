@@ -83,7 +83,7 @@ describe('assay spec trace', () => {
 
     writeFileSync(join(folder, 'start.ndjson'), `${lines.filter((line) => line.includes('"InitState"')).join('\n')}\n`);
     const start = await quickAssay(folder, ['spec', 'trace', 'start.ndjson']);
-    expect(start.stdout).toContain('has too little to check any rule');
+    expect(start.stdout).toContain('has too little information to check any rule');
     expect(start.exitCode).toBe(2);
   });
 

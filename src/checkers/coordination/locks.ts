@@ -164,7 +164,7 @@ class LeasedLocksChecker extends StepChecker {
       [holding.acquired, next.acquired],
       [
         `Without renewals, the lease of token ${holding.token} lasts ${ttl}: it could expire from ${showTime(holding.untilUs)} on. The client was stalled and did not notice. The server gave the lock to the next client, as promised.`,
-        `The tokens make this safe: a resource that has seen token ${next.token} must refuse token ${holding.token}.`,
+        `Fencing tokens make this safe: a resource that has seen token ${next.token} must refuse token ${holding.token}.`,
       ],
     );
   }

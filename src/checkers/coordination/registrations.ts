@@ -175,7 +175,7 @@ class RegistrationsChecker extends StepChecker {
         title,
         step,
         [...known, missing],
-        ['An instance that is gone cannot come back.'],
+        ['Once an instance is gone, no later discovery may return it.'],
       );
     } else if (instance.running === 0 && !missing) {
       const fromUs = Math.max(instance.renewedUs, this.calm.sinceUs);

@@ -219,7 +219,9 @@ class WatchedEventsChecker extends StepChecker {
       const others = missing.length > 1 ? ` and ${count(missing.length - 1, 'other event')}` : '';
       const last = events.at(-1)?.revision ?? 0;
       const proof =
-        last >= revision ? `it received revision ${last}` : `was told that it had everything before revision ${next}`;
+        last >= revision
+          ? `it received revision ${last}`
+          : `was told that it had received all events before revision ${next}`;
       const title = `never received the event that ${showItem(item, value)} in revision ${revision}${others}, but ${proof}`;
       const compaction = this.compactions.get(revision);
       const because = compaction

@@ -130,7 +130,7 @@ class ReportChecker implements LinearizabilityChecker {
       };
     }
     if (decision.verdict === 'unknown') {
-      const open = `No answer contradicts another directly, but it is undecided which of the ${count(unknownOutcomes, 'request')} with an unknown outcome took effect.`;
+      const open = `No answer contradicts another directly, but Assay could not determine which of the ${count(unknownOutcomes, 'request')} with an unknown outcome took effect.`;
       return { ...base, verdict: 'unknown', summary: said(`${limitReached(decision.reason, scope)} ${open}`) };
     }
     if (operations.length === 0) {

@@ -255,7 +255,7 @@ export class KeyCourse {
     const since = from === undefined ? '' : ` since revision ${from.revision}`;
     const title =
       version !== undefined && (exists || change)
-        ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but its puts imply a different version`
+        ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but the puts of that key imply a different version`
         : presence?.exists === false
           ? `for ${who(by)}, ${key} did not exist at revision ${revision}, but nothing could have deleted it${since}`
           : presence

@@ -79,7 +79,10 @@ export class RevisionOrder {
     if (changed === undefined) at.unclear.push(operation);
     if (changed !== true) at.others.push(operation);
     else if (at.revision === 1) {
-      throw new Contradiction(`a write of ${who(operation)} left the store at revision 1, which is empty`, [operation]);
+      throw new Contradiction(
+        `a write of ${who(operation)} left the store at revision 1, which is the revision of an empty store`,
+        [operation],
+      );
     } else if (at.maker !== undefined) {
       throw new Contradiction(
         `two writes, of ${who(at.maker)} and ${who(operation)}, both created revision ${at.revision}`,

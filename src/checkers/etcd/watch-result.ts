@@ -58,7 +58,7 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
       : `${scope}: each received every change once and in order.`,
     ...(withoutRequest > 0
       ? [
-          `${count(withoutRequest, 'watch', 'watches')} had no request that could be read, so Assay could not check those for skipped events.`,
+          `${count(withoutRequest, 'watch', 'watches')} had no readable request, so skipped events would go unnoticed there.`,
         ]
       : []),
     ...(withoutPrevious > 0 ? [`${count(withoutPrevious, 'event')} lacked the previous value, as etcd allows.`] : []),

@@ -174,7 +174,9 @@ class EvidenceChecker implements Checker {
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
-      ...(this.sparesNodes ? ['The faults affected only auxiliary machines or their links, and no node.'] : []),
+      ...(this.sparesNodes
+        ? ['The faults affected only auxiliary machines or their links, and no node of the cluster.']
+        : []),
       ...this.startWarnings,
     ];
     return {
@@ -264,7 +266,7 @@ class EvidenceChecker implements Checker {
       const wereBusy = ok >= LEAST_DURING_FAULTS && (this.options.dropped?.() ?? 0) > wanted / 2;
       const why = `: the clients were too busy for ${grouped(ratePerSecond)} operations a second. If the system is that slow, pass --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
       doubts.push(
-        `only ${count(ok, 'operation')} succeeded in the whole run, at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
+        `${count(ok, 'operation')} succeeded in the whole run, but at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
       );
     }
     const due = nemeses.filter(({ isOptional }) => !isOptional || this.confirmedBy.size === 0);
@@ -296,7 +298,7 @@ class EvidenceChecker implements Checker {
       okDuringFaults + okAfterOutages < LEAST_DURING_FAULTS
     ) {
       doubts.push(
-        `only ${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was active${okAfterOutages > 0 ? ' or after an outage' : ''}, at least ${LEAST_DURING_FAULTS} are needed`,
+        `${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was active${okAfterOutages > 0 ? ' or after an outage' : ''}, but at least ${LEAST_DURING_FAULTS} are needed`,
       );
     }
     // Doubt the run if an expected leader change is missing. Skip this if no fault was injected: that is already
@@ -323,7 +325,7 @@ class EvidenceChecker implements Checker {
     const isSwamped = dropped >= MANY_DROPPED.least && dropped > MANY_DROPPED.times * ok;
     return [
       ...(this.underFaults.servedNobody
-        ? ['No operation succeeded between the start of a fault and the start of its heal.']
+        ? ['No operation succeeded between the start of a fault and the moment when Assay began to heal it.']
         : []),
       ...(isSwamped
         ? [`${count(dropped, 'operation was', 'operations were')} dropped because every client was busy.`]

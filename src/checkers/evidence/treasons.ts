@@ -49,7 +49,9 @@ export class Treasons {
 
 function whyIdle({ idle }: Rounds): string {
   const reasons = [
-    ...(idle.has('twin') ? ['the twins were not seen to send different messages to different nodes'] : []),
+    ...(idle.has('twin')
+      ? ['the twins (two copies of a traitor) were not seen to send different messages to different nodes']
+      : []),
     ...(idle.has('amnesia') ? ['amnesia erased nothing, because the disk had not changed'] : []),
   ];
   return reasons.length > 0

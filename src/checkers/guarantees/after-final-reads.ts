@@ -17,7 +17,7 @@ export function afterFinalReads(checker: Checker): Checker {
     );
     if (proven[0]) return { ...result, ...findings, summary: `${proven[0].title}.`, anomalies: proven };
     const summary =
-      'Updates are missing, but they may only be late, because not every key was read at the end of the run.';
+      'Updates are missing, but they may only be late. Assay cannot tell, because not every key was read at the end of the run.';
     return { ...result, verdict: 'unknown', summary, ...findings };
   };
   return {

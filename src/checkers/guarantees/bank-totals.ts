@@ -55,7 +55,7 @@ export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assu
     return { verdict: 'valid', summary: `${same}, and no balance below zero.`, anomalies: [] };
   const title = `process ${overdrawn.process} read ${bank} with an account below zero: ${showShort(overdrawn.answer)}`;
   if (!assumed) return wrong('overdraft', title, [overdrawn]);
-  const wayOut = 'The history does not say whether that is allowed: --model bank-totals forbids it';
+  const wayOut = 'The history does not say whether negative balances are allowed: --model bank-totals forbids them';
   return { verdict: 'unknown', summary: `${same}, but ${title}. ${wayOut}.`, anomalies: [] };
 };
 
@@ -68,7 +68,7 @@ function opening(operations: readonly Operation[], initial: unknown): { readonly
   throw new AssayError(
     'bad-argument',
     `the initial value cannot be ${JSON.stringify(given)}`,
-    'It must be a balance for each account: {"a1":100,"a2":100}.',
+    'The initial value must be a balance for each account: {"a1":100,"a2":100}.',
   );
 }
 

@@ -63,7 +63,7 @@ export const GUARANTEES = {
     check: checkBankTotals,
   },
   'long-fork': {
-    what: 'transactions whose reads agree on which of two writes came first; each key is written once',
+    what: 'transactions that write each key only once; all reads must agree on which of two writes came first',
     operations: ['txn'],
     check: checkLongFork,
   },

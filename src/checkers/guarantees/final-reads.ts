@@ -46,7 +46,10 @@ function judgeSet(operations: readonly Operation[], context: GuaranteeContext): 
   }
   const result = allThere(reads);
   if (Array.isArray(context.initial ?? [])) return result;
-  return { ...result, summary: `${result.summary} The initial value had no effect: a set takes a list.` };
+  return {
+    ...result,
+    summary: `${result.summary} The initial value had no effect, because the initial value of a set must be a list.`,
+  };
 }
 
 function judgeCounter(operations: readonly Operation[], context: GuaranteeContext): KeyResult {

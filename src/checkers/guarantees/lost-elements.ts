@@ -48,7 +48,7 @@ export function lostElements(): Checker {
       const summary = {
         invalid: `${grouped(lost.length)} of ${all} ${lost.length === 1 ? 'was' : 'were'} lost: the final reads do not return ${lost.length === 1 ? 'it' : 'them'}.`,
         valid: `The final reads return ${checked.length === 1 ? 'the only' : 'all'} ${all}.`,
-        unknown: 'No final read of a set with acknowledged elements succeeded.',
+        unknown: 'No final read succeeded on any set that had acknowledged elements.',
       }[verdict];
       const facts = { acknowledged: checked.length, lost: lost.length };
       const anomalies = lost[0] ? [story(lost, finalReads.get(lost[0].key))] : [];

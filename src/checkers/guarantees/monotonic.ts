@@ -103,7 +103,7 @@ function numbersOf({ answer, call }: Operation): [key: string, number: number][]
   // A number that was never set is below all others.
   const numbers = entries?.map(([key, value]) => [key, value ?? Number.NEGATIVE_INFINITY] as [string, number]);
   if (!numbers?.every(([, number]) => typeof number === 'number')) {
-    throw unreadable(call, 'a read of growing numbers must return a number, or a number for each key');
+    throw unreadable(call, 'with the model monotonic, a read must return a number, or a number for each key');
   }
   return numbers;
 }

@@ -61,14 +61,14 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     anomalies.push(anomaly('lost-element', title, shown));
   }
   if (anomalies[0]) return { verdict: 'invalid', summary: `${anomalies[0].title}.`, anomalies };
-  if (known.length === 0) return idle('No read returned any element, and none was acknowledged.');
+  if (known.length === 0) return idle('No read returned any element, and no add was acknowledged.');
   const found = known.filter(({ seen }) => seen !== undefined).length;
   return {
     verdict: found > 0 ? 'valid' : 'unknown',
     summary:
       found > 0
         ? `No element was lost: ${count(reads.length, 'read')} returned ${count(found, 'element')}.`
-        : 'No read returned any element, so the history does not show whether one was lost.',
+        : 'No read returned any element, so the history does not show whether an element was lost.',
     anomalies: [],
   };
 };

@@ -45,7 +45,7 @@ export function survivingWrites(): Checker {
         lost.length > 0
           ? `${count(lost.length, 'register')} lost every write: ${lost[0]?.title}.`
           : reads === 0
-            ? 'No final read of a written register succeeded.'
+            ? 'No final read succeeded on any register that had been written.'
             : `${count(reads, 'final read')} found a value in every written register.`,
       anomalies: lost.slice(0, MAX_ANOMALIES),
       facts: { reads, lost: lost.length },

@@ -63,7 +63,7 @@ export function detectFormat(head: string, file: string): HistoryFormat {
     `${file} does not look like a history in a known format: ${excerpt(start)}`,
     `Known formats: ${Object.entries(FORMATS)
       .map(([name, title]) => `${name} (${title})`)
-      .join(', ')}. If it is one of them, name it with --format.`,
+      .join(', ')}. If the file has one of these formats, name it with --format.`,
   );
 }
 

@@ -120,7 +120,7 @@ export class JepsenEvents {
     }
     if (this.mismatches > 0) {
       notes.push(
-        `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; with --failed-cas nothing, a failure says only that it did not happen`,
+        `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; with --failed-cas nothing, a failure means only that the operation had no effect`,
       );
     }
     if (this.lateKeys > 0) {
@@ -324,7 +324,7 @@ export class JepsenEvents {
       throw malformedAt(
         this.file,
         record.place,
-        'this value is not a pair [key value], as the others are',
+        'this value is not a pair [key value], although the other values are pairs',
         'If the values are not pairs, pass --independent no.',
       );
     }
@@ -371,7 +371,7 @@ export class JepsenEvents {
   }
 
   private nameless(record: HistoryRecord): never {
-    throw this.malformed(record.place, 'the operation has no :f with its function');
+    throw this.malformed(record.place, 'the operation has no :f field, which names its function');
   }
 
   private twiceAtWork({ place, process, anonymous }: HistoryRecord, { place: begun }: HistoryRecord) {
@@ -396,7 +396,7 @@ export class JepsenEvents {
       this.file,
       place,
       `process ${process} invokes an operation before the one in ${first} has returned`,
-      'A process has one operation at a time. Correct or remove the record. If several clients have the same number, as in joined logs, put each in its own file: assay check client-1.json client-2.json',
+      'A process may run only one operation at a time. Correct or remove the record. If several clients have the same number, as in joined logs, put each in its own file: assay check client-1.json client-2.json',
     );
   }
 

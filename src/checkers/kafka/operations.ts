@@ -53,7 +53,8 @@ export function isSteps(value: Value | undefined): value is readonly (readonly V
 
 /** @throws UnreadableOperation if a log has no such operation */
 export function sendsOf({ f, key, value, timeUs }: InvokeEvent): { key: string; message: Value }[] {
-  if (!LOG_FUNCTIONS.includes(f)) throw unreadable(timeUs, `a log has send, poll and assign, but no "${f}"`);
+  if (!LOG_FUNCTIONS.includes(f))
+    throw unreadable(timeUs, `a log supports the operations send, poll and assign, but not "${f}"`);
   if (f === 'send' && key !== undefined) return [{ key: nameOf(key), message: value ?? null }];
   if (f !== 'send' && f !== 'txn') return [];
   if (!isSteps(value)) {

@@ -111,7 +111,8 @@ class LedgersChecker implements Checker {
       return `Wrong balances: ${worst.title}${others}.`;
     }
     if (reads === 0) return 'No read of a ledger succeeded, so the balances are unknown.';
-    if (transfers === 0) return `The balances in ${count(reads, 'read')} are possible. No transfer was acknowledged.`;
+    if (transfers === 0)
+      return `The balances in ${count(reads, 'read')} are consistent with the history. No transfer was acknowledged.`;
     return `${count(transfers, 'transfer')} over ${count(this.ledgers.size, 'ledger')} agree with all balances in ${count(reads, 'read')}.`;
   }
 }

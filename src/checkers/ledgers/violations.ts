@@ -92,7 +92,11 @@ function wrongTotal(
       missing.length > 0
         ? `no balance of ${missing.join(', ')}`
         : `a balance of ${unknown.join(', ')}, which was never opened,`;
-    return { kind: 'wrong-accounts', title: returned(read, what), because: ['The accounts of a ledger never change.'] };
+    return {
+      kind: 'wrong-accounts',
+      title: returned(read, what),
+      because: ['No account is added to a ledger or removed after the ledger is opened.'],
+    };
   }
   const paidIn = totalOf(ledger.opening);
   const total = totalOf(balances);

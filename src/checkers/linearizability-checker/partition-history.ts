@@ -64,7 +64,7 @@ function timedHistory<State, Input, Output>(
     if (isIdle(model, operation)) continue;
     const { input, output, call } = operation;
     const returned = hasReturned(operation) ? operation.return : undefined;
-    if (Number.isNaN(call)) throw new RangeError(`operation ${source} has no time of its call`);
+    if (Number.isNaN(call)) throw new RangeError(`operation ${source} has no call time`);
     if (returned === undefined) {
       outputs[size] = undefined;
       returns[size] = Number.POSITIVE_INFINITY;

@@ -449,7 +449,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     if (undecided > 0) return limitReached(limit, `${undecided} of ${keys} keys (${scope})`) + wayOut;
     if (this.acknowledged === 0) return `${scope}: linearizable, but no operation was acknowledged.`;
     const holds = `${scope} ${operations === 1 ? 'is' : 'are'} linearizable`;
-    return this.wasObserved ? `${holds}.` : `${holds}, but no read succeeded, so any order would do.`;
+    return this.wasObserved ? `${holds}.` : `${holds}, but no read succeeded, so that result proves little.`;
   }
 }
 

@@ -212,7 +212,7 @@ export class Availability implements ProgressRule {
     const summary =
       this.health.kinds.size > 0
         ? `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after ${this.healed}.`
-        : 'The cluster still served clients after the load. There was no fault to recover from.';
+        : 'The cluster still served clients after the load had ended. There was no fault to recover from.';
     return { ...base, verdict: 'valid', summary, anomalies };
   }
 

@@ -132,16 +132,17 @@ export class HealedMajority implements ProgressRule {
     const [first] = anomalies;
     if (first && !this.hasEnded) {
       const summary =
-        'The run was interrupted. The nodes stopped making progress, but the cause may be a fault that was not yet recorded.';
+        'The run was interrupted. The nodes stopped making progress, but the cause may be a fault that Assay had not yet recorded.';
       return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     if (converged.majorities + converged.clusters === 0)
       return notJudged(checker, 'no quorum stayed undisturbed for long enough after a heal', base.facts);
     const times = (number: number) => count(number, 'time');
-    const summary = `Without further help, a healed majority converged ${times(converged.majorities)}, and the whole cluster ${times(converged.clusters)}.`;
+    const summary = `After faults were healed, a majority of the nodes recovered ${times(converged.majorities)}, and the whole cluster recovered ${times(converged.clusters)}.`;
     if (!this.options.isExcused()) return { ...base, verdict: 'valid', summary };
-    const rest = 'Not checked: recovery after a crash, or after a fault whose effect may last.';
+    const rest =
+      'Not checked: recovery after a crash, or after a fault whose effect may continue once the fault is healed.';
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${summary} ${rest}` };
   }
 

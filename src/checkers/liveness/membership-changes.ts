@@ -95,7 +95,7 @@ export class MembershipChanges implements ProgressRule {
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
-    else if (event.kind === 'note' && event.traitors) this.excuse ??= 'a traitor may have held up a change';
+    else if (event.kind === 'note' && event.traitors) this.excuse ??= 'a traitor may have held up a membership change';
   }
 
   /**
@@ -158,7 +158,8 @@ export class MembershipChanges implements ProgressRule {
     const standstill = isAlone ? this.overdue(beganUs, timeUs) : undefined;
     if (standstill) this.stuck.push({ overUs: standstill.overUs, anomaly: stuckChange(nodes, event, standstill) });
     this.unfinished++;
-    this.excuse ??= 'a change did not finish, but faults, elections or nodes that were catching up may explain that';
+    this.excuse ??=
+      'a membership change did not finish, but the cause may be a fault, an election or a node that was catching up';
   }
 
   /** The standstill, if a change requested since `askedUs` has exceeded its time limit. Otherwise undefined. */

@@ -180,7 +180,7 @@ function anomalyOf(wait: Wait, update: InvokeEvent, read: InvokeEvent, servedUs:
       `From ${showTime(fromUs)} on, no fault was active, ${leader} led, and all nodes were in its term.`,
       `${showTime(fromUs)} to ${showTime(toUs)}: nobody wrote, and none of ${count(reads, 'read')}${ofKey(read)} succeeded${error ? ` (${error})` : ''}.`,
       `${showTime(toUs)}: process ${update.process} invoked one ${update.f}${ofKey(update)}, which succeeded at once.`,
-      `${showTime(servedUs)}: the read${ofKey(read)} succeeded. A new leader may be waiting for an update of its own term.`,
+      `${showTime(servedUs)}: the read${ofKey(read)} succeeded. A possible cause is that a new leader serves no reads until it has committed an update in its own term.`,
     ],
     operations: [update, read].map(({ process, timeUs }) => ({ process, invokeUs: timeUs })),
     nodes: [leader],

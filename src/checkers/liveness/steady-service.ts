@@ -305,9 +305,9 @@ class SteadyServiceChecker implements ProgressRule {
   private whyNotJudged(): string | undefined {
     const { machine, judged } = this;
     if (this.isTooHasty)
-      return 'Not checked: clients give up before they could have asked every node. Raise --operation-timeout.';
+      return 'Not checked: clients give up on an operation before they have had time to try every node. Raise --operation-timeout.';
     if (machine && !machine.seesStalls)
-      return 'Not checked: with such short timeouts, a stall of the machine could go unnoticed.';
+      return 'Not checked: the election timeout or --operation-timeout is so short that a brief stall of this machine could look like an outage of the cluster. Raise these timeouts.';
     const lengthOf = ({ fromUs, untilUs }: (typeof judged)[number]) => untilUs - fromUs;
     const [longest] = judged.toSorted((left, right) => lengthOf(right) - lengthOf(left));
     const longestUs = longest ? lengthOf(longest) : 0;
@@ -575,7 +575,7 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   private calmSince({ fromUs, quorum }: CalmPeriod): string {
-    const responsive = this.machine ? " They answered in time, and so did the machine's disk." : '';
+    const responsive = this.machine ? " Those nodes responded in time, and so did the machine's disk." : '';
     return `From ${showTime(fromUs)} on, ${enumerated(quorum)} were healthy and connected, and no fault began or ended.${responsive}`;
   }
 }

@@ -19,7 +19,8 @@ export function bankOperation(pair: PairedOperation): Operation<BankInput, BankO
   switch (invoke.f) {
     case 'open': {
       const balances = balancesOf(invoke.value);
-      if (balances === undefined) throw unreadable(invoke.timeUs, 'open needs a balance for each account');
+      if (balances === undefined)
+        throw unreadable(invoke.timeUs, 'the operation open needs a balance for each account');
       return operationOf(pair, { f: 'open', key, balances }, () => null);
     }
     case 'read':

@@ -163,21 +163,22 @@ export function withObjectModel<Result>(name: ObjectName, initial: Value | undef
 function scalarOf(initial: Value | undefined): Scalar {
   if (initial === undefined) return null;
   if (typeof initial === 'object' && initial !== null) {
-    throw badInitial(initial, 'It must be a single value: null, true, a number or a string.');
+    throw badInitial(initial, 'The initial value must be a single value: null, true, a number or a string.');
   }
   return initial;
 }
 
 function numberOf(initial: Value | undefined): number {
   if (initial === undefined || initial === null) return 0;
-  if (typeof initial !== 'number') throw badInitial(initial, 'It must be a number.');
+  if (typeof initial !== 'number') throw badInitial(initial, 'The initial value must be a number.');
   return initial;
 }
 
 function balancesFrom(initial: Value | undefined): Balances | null {
   if (initial === undefined || initial === null) return null;
   const balances = balancesOf(initial);
-  if (balances === undefined) throw badInitial(initial, 'It must be a balance for each account: {"a1":100,"a2":100}.');
+  if (balances === undefined)
+    throw badInitial(initial, 'The initial value must be a balance for each account: {"a1":100,"a2":100}.');
   return balances;
 }
 
@@ -191,7 +192,7 @@ function startingEmpty<T extends { readonly name: string }>(model: T, initial: V
   if (!empty)
     throw badInitial(
       initial,
-      `Leave it out: with the model ${model.name}, every object starts empty, and every lock starts free.`,
+      `Omit the initial value: with the model ${model.name}, every object starts empty, and every lock starts free.`,
     );
   return model;
 }

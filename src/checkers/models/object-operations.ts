@@ -100,7 +100,7 @@ export function setOperation(pair: PairedOperation): Operation<SetInput, SetOutp
     case 'contains':
       return operationOf(pair, { f: 'contains', key, value }, (answer) => {
         if (typeof answer === 'boolean') return answer;
-        throw unreadable(pair.invoke.timeUs, 'contains must return true or false');
+        throw unreadable(pair.invoke.timeUs, 'the operation "contains" must return true or false');
       });
     case 'read':
       return operationOf(pair, { f: 'read', key }, (answer) => listOf(pair, answer, 'set').map(scalar));

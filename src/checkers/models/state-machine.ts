@@ -67,12 +67,18 @@ export function machineModel<State extends object>(
   function applied(state: MachineState<State>, operation: Operation): [MachineState<State>, Reply | undefined] {
     const first = appliedOnce(machine, state, operation);
     if (steps++ < REPEATED_STEPS && JSON.stringify(appliedOnce(machine, state, operation)) !== JSON.stringify(first)) {
-      const wayOut = 'Keep everything that the model remembers in its state, and use no time or randomness.';
+      const wayOut =
+        'Keep everything that the model remembers in its state, and do not use the clock or random numbers.';
       throw broken('gave two different answers or states', state, operation, wayOut);
     }
     const [next, reply] = first;
     if (reply && 'refusal' in reply && !refusals.includes(reply.refusal))
-      throw broken(`refused with "${reply.refusal}"`, state, operation, 'Add that error to its refusals.');
+      throw broken(
+        `refused with "${reply.refusal}"`,
+        state,
+        operation,
+        'Add that error to the `refusals` of the model.',
+      );
     if (reads.includes(operation.f) && next.text !== state.text)
       throw broken(
         'changed its state',

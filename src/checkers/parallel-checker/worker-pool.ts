@@ -111,7 +111,7 @@ export class WorkerPool {
     worker.on('error', (error) => this.guard(() => this.handleError(thread, error)));
     worker.on('exit', (code) => {
       if (this.threads.delete(thread))
-        this.fail(thread.job, new Error(`the worker ended by itself, with exit code ${code}`));
+        this.fail(thread.job, new Error(`the worker thread exited unexpectedly, with exit code ${code}`));
     });
     return thread;
   }

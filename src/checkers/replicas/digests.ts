@@ -157,7 +157,7 @@ export class Digests {
       `${count(compared, 'digest')} of their states were compared, at ${count(indexes, 'index', 'indexes')}`,
       this.marked().length === 0
         ? ', and were equal.'
-        : ". Some differed, which a fault or the system's consistency model allows.",
+        : ". Some differed, but a fault or the system's consistency model allows those differences.",
       left.length > 0 ? ` None of ${enumerated(left)} was compared.` : '',
     ].join('');
   }
@@ -269,7 +269,7 @@ export class Digests {
         ...(first === proven ? [] : told(first.point)),
         ...told(point),
         `${enumerated(nodes)} gave the same ${nodes.length > 1 ? 'answers' : 'answer each time'} when asked again.`,
-        "Nodes that have applied the same entries have the same state. If the adapter's digest depends on anything else, name that in its `scope`.",
+        "Nodes that have applied the same entries have the same state. If the adapter's digest also depends on something other than those entries, include that in the digest's `scope`.",
       ],
       operations: [],
       nodes,

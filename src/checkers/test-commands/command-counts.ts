@@ -76,7 +76,7 @@ export class CommandCounter implements LoadEvidence {
     const all = [...this.all];
     // `eventually_` kills the drivers, and then speaks for them.
     if (!all.some(([name, { succeeded }]) => succeeded > 0 && (meetsFaults(name) || isClosing(name))))
-      return ['no driver, and no command after the drivers, exited with 0'];
+      return ['no driver command exited with 0, and neither did any command that ran after the drivers'];
     const hasMet = all.some(([, { faults }]) => faults.length > 0);
     return hasNemeses && !hasMet ? ['no fault was injected while a driver ran'] : [];
   }

@@ -50,7 +50,7 @@ export class OwnWorkload {
       return ['There are no test commands, and no assertion came true, so only crashes were checked.'];
     return this.seesAnswers || this.isSeen
       ? []
-      : ['There are no test commands, and only the simulator sees whether a workload runs.'];
+      : ['There are no test commands, and outside the simulator Assay cannot see whether a workload runs.'];
   }
 
   describe(): string {

@@ -178,6 +178,6 @@ function doubts(log: TransactionLog, complete: boolean, { reason }: Deadline): s
   if (log.committed === 0) return 'no transaction committed';
   if (log.reads === 0) return 'no committed transaction read anything';
   if (log.ambiguous > 0)
-    return 'some values were written to the same key more than once, so reads of them do not identify a write';
+    return 'some values were written to the same key more than once, so Assay cannot tell which write a read saw';
   return undefined;
 }

@@ -33,7 +33,7 @@ export function describeViolation<State, Input, Output>(
   others: number,
   because: string | undefined,
 ): string {
-  if (chosen.length === 0) return 'no order of the operations explains the answers (a search through all of them)';
+  if (chosen.length === 0) return 'no order of the operations explains the answers (Assay searched all orders)';
   const keyOf = (index: number) => model.partition?.((operations[index] as Operation<Input, Output>).input) ?? '';
   const severalKeys = new Set(chosen.map(keyOf)).size > 1;
   const byProcess = new Map<string, string[]>();

@@ -263,7 +263,7 @@ export class Judge<State, Input, Output> {
   }
 
   private undecided(exhausted: boolean): string {
-    return `neither an order nor a contradiction was found within the ${exhausted ? 'memory' : 'time'} allowed`;
+    return `neither a valid order of the operations nor a contradiction was found within the ${exhausted ? 'memory' : 'time'} allowed`;
   }
 
   private violated(

@@ -146,7 +146,8 @@ class Builder {
       next[before] = version;
     }
     const circle = this.circle(count);
-    if (circle) return { operations: circle, because: 'each needs the version that another of them made' };
+    if (circle)
+      return { operations: circle, because: 'each of these updates depends on a version that another of them created' };
     return { count, maker: this.maker, previous: this.previous, next, of: this.of, not: this.not };
   }
 
@@ -224,7 +225,7 @@ function listVersions(
       if (found[index] === longest[index]) continue;
       const value = found[index] as Scalar;
       if (found.indexOf(value) < index) return { operations: [op], because: `${show(value)} is there twice` };
-      return { operations: [op, longestRead], because: 'neither list begins with the other' };
+      return { operations: [op, longestRead], because: 'neither list is a prefix of the other' };
     }
     builder.of[op] = found.length;
   }
@@ -321,7 +322,7 @@ function valueVersions(
       if (onTheWay.has(value)) {
         return {
           operations: [...new Set(chain.map((link) => link.op))],
-          because: 'each needs the version that another of them made',
+          because: 'each of these updates depends on a version that another of them created',
         };
       }
       onTheWay.add(value);

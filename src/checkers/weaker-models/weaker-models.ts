@@ -43,7 +43,7 @@ export function weakerModels<State, Input, Output>(
   }
 }
 
-const OUT_OF_TIME = 'neither an order nor a contradiction was found within the time allowed';
+const OUT_OF_TIME = 'neither a valid order of the operations nor a contradiction was found within the time allowed';
 
 function judged<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -82,7 +82,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
       }
       const hint = typeof own[variable] === 'number' ? this.hint(variable, value) : '';
       if (hint || (typeof own[variable] === 'number' && value === String(own[variable]))) {
-        throw new UnreadableEvent(`${variable} is "${value}", but in the specification a number${hint}`);
+        throw new UnreadableEvent(`${variable} is "${value}", but the specification expects a number${hint}`);
       }
       if (value !== undefined) node.shows(variable as keyof Node & string, value as never);
     }

@@ -143,9 +143,13 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     ],
     ifValid: [
       steps + left,
-      ...(invariants.cuts === 0 ? ['No consistent cut was found at which to check the invariants.'] : []),
+      ...(invariants.cuts === 0
+        ? ['No consistent cut of the trace was found, so the invariants were not checked.']
+        : []),
       ...(invariants.cuts > 0 && engine.hasSkippedLastCut
-        ? ['The invariants were not checked at the end of the trace, because some sends are missing.']
+        ? [
+            'The invariants were not checked at the end of the trace, because the trace lacks the send events of some messages.',
+          ]
         : []),
       ...(engine.schedule.thinned > 0
         ? [`The states are large, so the invariants were checked at only ${count(invariants.cuts, 'cut')}.`]

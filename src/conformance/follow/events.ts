@@ -15,7 +15,9 @@ const BIG_INTEGER = z.object({ '#bigint': z.string().regex(/^-?\d+$/) }).transfo
 
 const EVENT = z.object({
   action: z.string('must be the name of an action'),
-  args: z.union([z.array(z.unknown()), fields('')], 'must be an array, or an object by parameter').nullish(),
+  args: z
+    .union([z.array(z.unknown()), fields('')], 'must be an array, or an object with parameter names as keys')
+    .nullish(),
   picks: fields('an object with the values of nondet definitions').nullish(),
   state: fields('an object with the values of variables').nullish(),
   node: z

@@ -231,7 +231,8 @@ class Conversion {
 
   private receive(server: Server, from: Server, message: Message): string | undefined {
     const key = keyOf(from.name, server.name, message);
-    if (!this.sent.has(key)) return `${server.name} receives a message before the trace has its Send`;
+    if (!this.sent.has(key))
+      return `${server.name} receives a message before the trace has the Send event of that message`;
     server.received = { from, message };
     if (!message.granted || message.preVote || message.term !== server.term || this.countedVotes.has(key))
       return undefined;

@@ -199,7 +199,7 @@ export class Stories {
       ...lines.slice(0, MOST_REASONS),
       ...(more > 0 ? [`And ${grouped(more)} more.`] : []),
       ...(reasons.length > told.length
-        ? ['The action has other results, but none of them is closer to the event.']
+        ? ['The action has other possible results, but none of them matches the event better.']
         : []),
       ...stateLines(from > 1 ? `State before (one of ${grouped(from)} that fit the trace)` : 'State before', before),
     ];
@@ -220,7 +220,7 @@ export class Stories {
         return [`${way}${this.failure(reason.failure, 'The guard')}`];
       }
       case 'elsewhere':
-        if (picks.length > 0) return ['No possible branch has all these picks.'];
+        if (picks.length > 0) return ['No possible branch of the action uses all the "picks" of this event.'];
         return [`Here, ${this.stepName} does not call ${action} with these arguments.`];
       default:
         return unreachable(reason);

@@ -51,7 +51,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
     const wayOut = 'Add "order" to the events, or raise --max-states.';
     return result(
       'unknown',
-      `The files have too many orders to try. ${wayOut} The order that gets furthest ends after ${progress}.${ends}`,
+      `The events of the files can be interleaved in too many orders to try. ${wayOut} The order that gets furthest ends after ${progress}.${ends}`,
     );
   }
   if (steps === 0)
@@ -65,7 +65,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
   }
   const held =
     invariants.length === 0
-      ? 'No invariant was checked: name them with --invariant.'
+      ? 'No invariant was checked: name invariants with --invariant.'
       : `${enumerated(invariants)} ${invariants.length === 1 ? 'holds' : 'hold'} in every state.`;
   return result('valid', [allowed, ...comparison(facts.comparedValues), held].join(' '));
 }
@@ -74,7 +74,7 @@ function comparison(values: number | undefined): string[] {
   if (values === undefined) return [];
   return [
     values === 0
-      ? 'The events give no values of variables to compare.'
+      ? 'The events record no variable values, so no state was compared with the specification.'
       : `Values of variables that agree: ${grouped(values)}.`,
   ];
 }

@@ -48,7 +48,7 @@ export async function loadProtocol(file: string): Promise<AnyProtocol> {
     throw new AssayError('not-found', `there is no file ${file}`, '`assay new spec NAME` writes a specification.');
   }
   if (!SCRIPT.test(file)) {
-    const quint = file.endsWith('.qnt') ? ' Quint explores its own files: `quint run`.' : '';
+    const quint = file.endsWith('.qnt') ? ' To explore a Quint file, use `quint run`.' : '';
     throw new AssayError(
       'bad-argument',
       `${file} is not TypeScript or JavaScript`,

@@ -56,7 +56,7 @@ export function boundsTooWide(error: Error): AssayError {
   return new AssayError(
     'bad-argument',
     `the model is too large: ${error.message}`,
-    'Reduce its bounds, for example --nodes, or set --max-states.',
+    'Reduce the bounds of the model, for example --nodes, or set --max-states.',
     { cause: error },
   );
 }

@@ -80,7 +80,7 @@ function checkConverted(converted: Converted, options: QuintTraceOptions, notes:
     throw new AssayError(
       'bad-argument',
       `the trace has steps of Assay's Raft, which are converted only to the actions of spec/raft/raft.qnt`,
-      `Name that file or a copy of it, or convert the trace to the actions of ${options.spec}.`,
+      `Pass that file or a copy of it to --spec, or convert the trace to the actions of ${options.spec}.`,
     );
   }
   notes.push(conversionNote(converted, events.length, 'quint'));

@@ -129,7 +129,7 @@ function requireAgreement(inits: readonly Step[]): void {
       earlier.set(name, other);
       if (other.value.equals(value)) continue;
       const problem = `${event.place}: ${name} of ${call.name} differs from that in ${other.place}`;
-      throw new AssayError('bad-file', problem, 'Check only files of one run together.');
+      throw new AssayError('bad-file', problem, 'Pass only trace files that come from the same run.');
     }
   }
 }
@@ -205,6 +205,8 @@ function notesOf({ withOtherPicks, partialActions }: Follower): string[] {
           `the recorded picks do not lead to ${count(withOtherPicks.size, 'state')}, but other picks do (first: ${first.event.place})`,
         ]
       : []),
-    ...[...partialActions].map((name) => `${name} does not assign all variables: the others kept their values`),
+    ...[...partialActions].map(
+      (name) => `${name} does not assign all variables: the unassigned variables kept their values`,
+    ),
   ];
 }

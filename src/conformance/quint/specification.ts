@@ -141,7 +141,7 @@ export class QuintSpecification {
       );
       const [given] = modules[0]?.declarations ?? [];
       if (errors.length > 0 || given?.kind !== 'def') {
-        const wayOut = `Write it as in Quint, and quote it for the shell: --const '${name}=Set("a", "b")'.`;
+        const wayOut = `Write the value in Quint syntax, and quote it for the shell: --const '${name}=Set("a", "b")'.`;
         throw new AssayError('bad-argument', `${source}: ${expression} is not a Quint expression`, wayOut);
       }
       for (const [id, place] of sourceMap) this.places.set(id, place);

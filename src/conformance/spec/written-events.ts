@@ -70,7 +70,7 @@ export class WrittenEvents {
     const stranger = [...this.mentioned].find(([id]) => !nodes.includes(id));
     if (stranger !== undefined) {
       const what = `${this.placeOf(stranger[1])}: ${stranger[0]} is not one of the nodes ${nodes.join(', ')}`;
-      throw new AssayError('bad-file', what, 'Correct the name, or add the node to those of the cluster.');
+      throw new AssayError('bad-file', what, 'Correct the name, or add the node to the list of cluster nodes.');
     }
     const mapping = mappingOf(this.protocol, nodes);
     const { name } = mapping.specification;

@@ -102,7 +102,7 @@ async function followFiles(
     throw new AssayError(
       'bad-argument',
       `the trace has steps of Assay's Raft, which are converted only to the actions of raft.tla in ongardie/raft.tla`,
-      `Name that file or a copy of it, or record the actions of ${sources.file}, each with "action".`,
+      `Pass that file or a copy of it to --spec, or record the actions of ${sources.file}, each with "action".`,
     );
   }
   const events = stepsOfRaftTla(converted);

@@ -59,7 +59,7 @@ function unreadableValue({ expression, configFile }: Model): AssayError | undefi
 
 function wayOutOf(problem: string): string {
   if (/is not assigned a value/.test(problem)) {
-    return 'Give it one with --const NAME=VALUE, or name a configuration with --config. For a model value, write --const Nil=Nil.';
+    return 'Set the constant with --const NAME=VALUE, or name a configuration with --config. For a model value, write --const Nil=Nil.';
   }
   if (/Cannot find source file/.test(problem)) {
     return 'Put that module beside yours, or add its folder or jar to TLA2TOOLS. Json, IOUtils and others need TLC 1.8.0, with CommunityModules-deps.jar beside it.';

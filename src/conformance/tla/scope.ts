@@ -25,7 +25,7 @@ export function resultOfSuccess(
   const states = `all ${count(distinct, 'state')}`;
   const held =
     checked.length === 0
-      ? `TLC explored ${states}${scope.checksDeadlock ? ', and found no deadlock' : ''}. No invariant was checked: name them with --invariant.`
+      ? `TLC explored ${states}${scope.checksDeadlock ? ', and found no deadlock' : ''}. No invariant was checked: name invariants with --invariant.`
       : `${enumerated(checked)} ${checked.length === 1 ? 'holds' : 'hold'} in ${states}.`;
   const doubts = [
     ...(scope.hasLiveness && scope.cutSteps > 0
@@ -41,7 +41,10 @@ export function resultOfSuccess(
   ];
   if (doubts.length > 0)
     return doubted(result('valid', `TLC found no violation in ${count(distinct, 'state')}.`), doubts);
-  return result('valid', scope.steps === 0 ? `${held} All are initial states: no step is possible.` : held);
+  return result(
+    'valid',
+    scope.steps === 0 ? `${held} All of these states are initial states: no step is possible.` : held,
+  );
 }
 
 function whyNothingWasJudged(scope: Scope, model: Model, distinct: number): string | undefined {

@@ -118,7 +118,7 @@ function startOf(module: string, text: string, file: string): number {
   }
   const name = /\w+/.exec(withoutComments(text.slice(header.index + header[0].length)))?.[0];
   if (name === module) return header.index;
-  const problem = `${file}, line ${lineAt(text, header.index)}: the names of file and module differ: the module is called ${name}`;
+  const problem = `${file}, line ${lineAt(text, header.index)}: the file name and the module name differ: the module is called ${name}`;
   throw new AssayError('bad-file', problem, `Rename the file to ${name}.tla, or give the module the file's name.`);
 }
 

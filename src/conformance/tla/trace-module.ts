@@ -130,7 +130,7 @@ async function judge(
     ending: endingOf(outcome, output, model, stepAt),
   });
   if (result.verdict === 'valid' && first === reached) {
-    throw new GaveUp('The module begins after the last event, so it took no step for any.');
+    throw new GaveUp('The module begins after the last event, so it checked no event.');
   }
   return withDraw(result, scope.random, sources, invariants);
 }

@@ -211,7 +211,7 @@ Fits == TLCGet("level") \\in DOMAIN Log /\\ x' = Log[TLCGet("level")].x\nLow == 
 
   it.each([
     ['l \\in {}', /^Init allows no state/],
-    ['l = Len(Log) + 1', /took no step for any/],
+    ['l = Len(Log) + 1', /checked no event/],
   ])('is unknown if it begins with %s', async (init, summary) => {
     const spec = moduleWith(`EXTENDS Naturals, Sequences, Json\nVARIABLE l\nLog == ndJsonDeserialize("log.ndjson")
 Init == ${init}\nNext == l <= Len(Log) /\\ Log[l].x > 0 /\\ l' = l + 1`);

@@ -301,7 +301,7 @@ describe('the evidence about traitors', () => {
       verdict: 'unknown',
       reason: 'thin-evidence',
       summary:
-        'Inconclusive: there is no evidence about traitors: the twins were not seen to send different messages to different nodes.',
+        'Inconclusive: there is no evidence about traitors: the twins (two copies of a traitor) were not seen to send different messages to different nodes.',
     });
     expect((await evidenceOf(round(1, { ...TWIN, behaviour: 'amnesia' }, { hits: [] })))?.summary).toContain(
       'amnesia erased nothing',

@@ -190,7 +190,9 @@ describe('the logs of etcd as a trace of Raft', () => {
   it('stays valid and says so if the logs tell too little', () => {
     const { verdict, summary } = check(new Map(NODES.map((node) => [node, ['starting']])));
     expect(verdict).toBe('valid');
-    expect(summary).toBe("The servers' logs contain too little to check them against Raft's specification.");
+    expect(summary).toBe(
+      "The servers' logs contain too little information to check them against Raft's specification.",
+    );
   });
 
   it('accepts logs that begin at any line', () => {

@@ -10,6 +10,6 @@ export const NO_ORDER = 'No order of these operations explains all their results
 /** The last sentence of a story. @param minimal whether no smaller set of the operations is a contradiction */
 export function conclusion(minimal: boolean): string {
   return minimal
-    ? `${NO_ORDER} If any one of these results were unknown, such an order would exist.`
-    : `${NO_ORDER} Time ran out before the smallest such set was found.`;
+    ? `${NO_ORDER} Each of these results is needed for the contradiction.`
+    : `${NO_ORDER} Time ran out before Assay could narrow the list down, so some of the operations may be irrelevant.`;
 }

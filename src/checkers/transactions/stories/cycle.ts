@@ -27,7 +27,7 @@ export function describeCycle(
   );
   for (const member of members) names.short(member);
   const reasons = steps.map((step) => `${reasonFor(names, step)}.`);
-  const conclusion = 'No order of these transactions satisfies all of this.';
+  const conclusion = 'No order of these transactions satisfies all of these constraints.';
   return { title, story: [...names.operations(), ...reasons, conclusion], transactions: members };
 }
 

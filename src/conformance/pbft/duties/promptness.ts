@@ -78,7 +78,7 @@ export class Promptness {
     for (const demand of demands) {
       if (demand.isMet?.(node.state)) continue;
       const { name, step, after, isMet: _, ...rest } = demand;
-      const statement = 'A replica takes each step that a message makes necessary before it handles its next message.';
+      const statement = 'A replica must finish reacting to one message before it handles the next message.';
       const did = `did not ${step}${after ? ` after ${after}` : ''}, but handled another message`;
       this.duties.report(node, {
         ...rest,

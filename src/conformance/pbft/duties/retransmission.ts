@@ -18,7 +18,7 @@ const rule = (name: string, section: string, statement: string): Rule => ({ name
 const SEND_AGAIN = rule(
   'SendAgain',
   'thesis §4.5',
-  'A replica sends a vote again only if another replica reports that it lacks something.',
+  'A replica sends a vote again only after another replica reports missing messages.',
 );
 const RESEND = rule(
   'Resend',

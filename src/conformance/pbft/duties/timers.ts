@@ -7,7 +7,7 @@ import type { Duties, Node } from './duties.js';
 const BACK_OFF: Rule = {
   name: 'BackOff',
   section: '§4.5.2',
-  statement: 'If a view change brings no progress in time, a replica gives the next one more time.',
+  statement: 'If a view change brings no progress in time, a replica uses a longer timeout for the next view change.',
 };
 const NEW_VIEW_TIMER: Rule = {
   name: 'NewViewTimer',

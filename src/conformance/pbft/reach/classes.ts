@@ -136,7 +136,7 @@ export const CLASSES = {
     'A replica restarts after its VIEW-CHANGE and waits for the next view.',
   ),
   turned: action('replica turned traitor', '§2', 'A replica becomes a traitor.'),
-  viewChanged: action('view entered', '§4.4', 'A replica enters a later view than the first.'),
+  viewChanged: action('view entered', '§4.4', 'A replica enters any view after the initial view.'),
   viewChangeStarted: action('view change started', '§4.4', 'A replica leaves its view with a VIEW-CHANGE.'),
   checkpointStable: action('checkpoint stable', '§4.3', 'A replica declares a checkpoint stable.'),
   executed: action('batch executed', '§4.2', 'A replica executes a batch.'),

@@ -105,7 +105,7 @@ export class RequestFacts {
         [known.by, replica],
         [
           `${showTime(known.timeUs)}: ${known.by.id} accepted ${requestWords(request)} with digest ${known.digest}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} accepted one with digest ${digest}. The client cannot have made both.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} accepted one with digest ${digest}. The client cannot have sent both requests.`,
         ],
         cluster.nowUs,
         [request],

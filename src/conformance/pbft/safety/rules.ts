@@ -15,7 +15,7 @@ const DUTIES = {
   StateHash: {
     section: '§4, §4.3',
     statement:
-      'Replicas that have executed the same requests have the same state, even if one of them installed a state in between.',
+      'Replicas that have executed the same requests have the same state, even if one of them caught up by state transfer.',
   },
   DigestBinding: {
     section: '§4.2',
@@ -36,7 +36,7 @@ const DUTIES = {
   },
   QuorumDistinct: {
     section: '§4.2',
-    statement: 'A certificate needs enough different replicas of the cluster.',
+    statement: 'A certificate needs votes from enough different replicas of the cluster.',
   },
   QuorumAuth: {
     section: '§4.2',

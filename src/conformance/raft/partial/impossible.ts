@@ -116,7 +116,7 @@ function impossibleTerms(rule: PartialRule, verb: string, terms: readonly Term[]
     if (term === undefined) continue;
     if (term < before) {
       const did = `${verb} an entry of term ${term} after one of term ${before}`;
-      return { rule, allowed: 'a log along which terms do not decrease', did };
+      return { rule, allowed: 'a log whose terms never decrease', did };
     }
     if (limit !== undefined && term > limit) {
       return { rule, allowed: `in term ${limit}, no entry of a later term`, did: `${verb} an entry of term ${term}` };

@@ -292,7 +292,7 @@ export class RaftPartial {
         events === 0 && 'The trace is empty, so no step was checked.',
         doubtForeignEvents(foreign, events, strangers),
         silent.length > 0 && `${silent.join(', ')} recorded nothing, so the trace (${consumed}) is incomplete.`,
-        !findings.checkedAny && `The trace (${consumed}) has too little to check any rule.`,
+        !findings.checkedAny && `The trace (${consumed}) has too little information to check any rule.`,
         cluster.leaders.size === 0 && `The trace (${consumed}) has no leader, so hardly any rule was checked.`,
       ],
       ifValid: `All ${consumed} are steps of the specification, as far as the trace records them.`,

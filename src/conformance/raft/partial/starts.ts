@@ -107,7 +107,7 @@ export function logAfter(
   at.findings.checked(PARTIAL_RULES.accept);
   contradict(at, {
     rule: PARTIAL_RULES.accept,
-    allowed: 'a log along which terms do not decrease',
+    allowed: 'a log whose terms never decrease',
     did: `had entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} after index ${base.index} of term ${base.term ?? 'unknown'}`,
   });
   return KnownLog.unknown;

@@ -21,7 +21,7 @@ const OF_VOTES = {
   voteGrantedAgain: outcome(
     'vote granted again',
     '§5.2',
-    'A candidate that already has the vote asks again, and the server grants it again.',
+    'A server has already voted for a candidate, and grants the vote again when that candidate repeats its request.',
   ),
   voteGrantedShorter: outcome(
     'vote granted to a shorter log',
@@ -56,7 +56,7 @@ const OF_VOTES = {
   voteIgnored: outcome(
     'vote refused (leader is heard)',
     'thesis §4.2.3',
-    'A server that hears from a leader neither votes nor enters the later term.',
+    'A server ignores a vote request of a later term, because the server still hears from a leader.',
     STICKY,
   ),
   preVoteGranted: outcome('pre-vote granted', 'thesis §9.6', 'A server would vote for the pre-candidate.', PRE_VOTE),
@@ -75,13 +75,17 @@ const OF_VOTES = {
   preVoteIgnored: outcome(
     'pre-vote refused (leader is heard)',
     'thesis §9.6',
-    'The server refuses only because it hears from a leader.',
+    'The server refuses a pre-vote only because it still hears from a leader.',
     PRE_VOTE,
   ),
   grantCounted: outcome('grant counted', '§5.2', 'A candidate receives a vote for the first time.'),
   grantRepeated: outcome('grant repeated', '§5.2', 'A candidate receives a vote that it has already counted.'),
   grantLate: outcome('grant too late', '§5.2', 'A vote arrives after the candidate has won or lost.'),
-  refusalHeard: outcome('refusal heard', '§5.2', 'A server learns that it does not get a vote in its current term.'),
+  refusalHeard: outcome(
+    'refusal heard',
+    '§5.2',
+    'A server learns that its vote request for the current term was refused.',
+  ),
   electionTimedOut: outcome(
     'election timed out',
     '§5.2',
@@ -161,13 +165,13 @@ const OF_ENTRIES = {
   rejectedShortLog: outcome(
     'entries rejected (log too short)',
     '§5.3',
-    'A follower has no entry directly before the new ones.',
+    'A follower has no entry at the prevLogIndex of an AppendEntries request.',
     { rarity: 'uncommon', by: 'kill' },
   ),
   rejectedOtherTerm: outcome(
     'entries rejected (other term)',
     '§5.3',
-    "The entry directly before the new ones has another term in the follower's log.",
+    "The follower's entry at prevLogIndex has a term other than prevLogTerm.",
     { rarity: 'rare', by: 'partition:shape=isolate-leader,kill:target=leader' },
   ),
   commitFollowed: outcome(
@@ -199,7 +203,7 @@ const OF_ENTRIES = {
   committedOwn: outcome(
     'leader commits entries of its term',
     '§5.3',
-    'All entries that a leader commits at once have its own term.',
+    'A leader advances its commit index, and all newly committed entries are from its own term.',
   ),
   committedFormer: outcome(
     'leader commits entries of earlier terms',
@@ -219,7 +223,7 @@ const OF_STORAGE = {
   snapshotDropsLog: outcome(
     'snapshot installed, log dropped',
     '§7, Figure 13',
-    'A server installs a snapshot and keeps no entries, because none in its log continues the snapshot.',
+    'A server installs a snapshot and keeps no entries, because no entry in its log follows on from the snapshot.',
     { rarity: 'rare', by: 'kill' },
   ),
   snapshotOld: outcome(

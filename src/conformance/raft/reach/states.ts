@@ -11,14 +11,14 @@ function state(name: string, source: string, statement: string, extra: Pick<Stat
  * traces are read. Only `twoLeaders` depends on time; `leaderships.ts` bounds the error of the nodes' clocks.
  */
 export const STATES = {
-  leaderChange: state('leader change', '§5.2', 'A leader is elected after an earlier term had one.', {
+  leaderChange: state('leader change', '§5.2', 'A leader is elected, and it is not the first leader of the run.', {
     rarity: 'common',
     by: 'kill',
   }),
   splitVote: state(
     'split vote',
     '§5.2',
-    'A term ends without a leader, because two or more candidates shared its votes and none had a majority.',
+    'A term ends without a leader, because two or more candidates split the votes and none had a majority.',
     { rarity: 'rare', by: 'kill:target=leader,packet:kind=delay' },
   ),
   twoLeaders: state(

@@ -85,7 +85,7 @@ function truncation(cluster: Cluster, node: RaftNode, from: number, entries: rea
       [node.id],
       [
         what,
-        `They were replaced by ${replacement}. That is not a conflict, so it must keep them (§5.3); otherwise acknowledged entries may be lost.`,
+        `They were replaced by ${replacement}. That is not a conflict, so the node must keep its entries (§5.3); otherwise acknowledged entries may be lost.`,
       ],
     );
   }

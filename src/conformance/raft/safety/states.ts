@@ -69,7 +69,10 @@ function differs(cluster: Cluster, state: RecordedState, other: RecordedState): 
     'SnapshotContent',
     `the snapshot that ${snapshot.node} ${snapshot.origin} does not hold the state after index ${index}`,
     nodes,
-    [...story, 'A snapshot replaces the entries up to its index (§7), so it must hold the state that they give.'],
+    [
+      ...story,
+      'A snapshot replaces the entries up to its index (§7), so it must hold the state that results from applying those entries.',
+    ],
     timeUs,
   );
 }

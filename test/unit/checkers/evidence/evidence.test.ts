@@ -35,7 +35,7 @@ it('a fault of a node is not taken for one of a companion', async () => {
 it('operations without a fault in force are not enough evidence', async () => {
   const result = await judge(...START, kill(20, 1, 'inject'), leads(25, 'n2', 2), kill(28, 1, 'heal'), ...work(30));
   expect(result.verdict).toBe('unknown');
-  expect(result.summary).toMatch(/only 0 operations succeeded while a fault was active/);
+  expect(result.summary).toMatch(/\b0 operations succeeded while a fault was active/);
 });
 
 it('a fault whose probe failed makes the run unknown', async () => {
@@ -65,7 +65,7 @@ it('the verdict names a nemesis without faults, a missing leader change and a ru
     /no leader change was seen although the faults should have deposed a leader/,
   );
   expect((await judge(...START, kill(20, 1, 'inject'), leads(25, 'n2', 2))).summary).toMatch(
-    /only 0 operations succeeded in the whole run/,
+    /\b0 operations succeeded in the whole run/,
   );
 });
 
@@ -111,7 +111,7 @@ it('a run in which only a small share of the operations succeeded is unknown', a
   expect(await judgeAt(109)).toMatchObject({ verdict: 'valid' });
   expect(await judgeAt(110)).toMatchObject({
     verdict: 'unknown',
-    summary: expect.stringContaining('only 10 operations succeeded in the whole run, at least 11 are needed'),
+    summary: expect.stringContaining('10 operations succeeded in the whole run, but at least 11 are needed'),
   });
 });
 

@@ -101,7 +101,7 @@ describe('the greedy order', () => {
   it.each([
     [{ call: 10, return: 5 }, 'operation 5000 returns at 5, before its call at 10'],
     [{ call: 10, return: Number.NaN }, 'operation 5000 returns at NaN'],
-    [{ call: Number.NaN }, 'operation 5000 has no time of its call'],
+    [{ call: Number.NaN }, 'operation 5000 has no call time'],
   ])('does not hide the impossible times %o', (times, message) => {
     expect(() => check(casRegister(), [...long, { input: { f: 'write', value: 1 }, ...times }])).toThrow(message);
   });

@@ -72,7 +72,7 @@ describe('the ranks of a history', () => {
   });
 
   it('are refused if a time is missing, or if an operation returns before its call', () => {
-    expect(() => problemFor([write(Number.NaN)])).toThrow('operation 0 has no time of its call');
+    expect(() => problemFor([write(Number.NaN)])).toThrow('operation 0 has no call time');
     expect(() => problemFor([write(0, 1), write(5, Number.NaN)])).toThrow('operation 1 returns at NaN');
     expect(() => problemFor([write(5, 4)])).toThrow('operation 0 returns at 4, before its call at 5');
     expect(problemFor([write(5, 5)]).size).toBe(1);

@@ -64,7 +64,7 @@ describe('a change of the members that does not finish', () => {
 
   it('is not judged once there is a traitor', () => {
     const others: RunEvent[] = [{ kind: 'note', timeUs: 0, text: '', traitors: ['n2'] }];
-    expect(judged(12.1, { others }).summary).toBe('Not checked: a traitor may have held up a change.');
+    expect(judged(12.1, { others }).summary).toBe('Not checked: a traitor may have held up a membership change.');
   });
 
   it('gets more time while the learner may be receiving a snapshot', () => {

@@ -264,7 +264,7 @@ describe('on a real machine', () => {
 
   it.each([{ toleratedStallMs: 250 }, { operationTimeoutMs: 500 }])('nothing is judged with %o', async (short) => {
     const { summary } = await judgeWith({ ...REAL, ...short }, ...RUN, ...STATUSES, ...OUTAGE, ...CHURN);
-    expect(summary).toMatch(/^Not checked: with such short timeouts/);
+    expect(summary).toMatch(/^Not checked: the election timeout or --operation-timeout is so short/);
   });
 });
 

@@ -367,7 +367,7 @@ describe('the operations of every model', () => {
   });
 
   it.each([
-    ['open', { value: [1] }, /open needs a balance for each account/],
+    ['open', { value: [1] }, /the operation open needs a balance for each account/],
     ['read', { value: { a: 'all' } }, /must return a balance for each account/],
     ['transfer', { value: { from: 'a', to: 'b' } }, /needs the value \{from, to, amount\}/],
     ['transfer', {}, /needs the value \{from, to, amount\}/],
@@ -380,12 +380,14 @@ describe('the operations of every model', () => {
     const drained = [invoke(1, 0, 'drain'), info(2, 0, 'drain')];
     await expect(async () => verdict('fifo-queue', undefined, drained)).rejects.toThrow(/any number of values/);
     expect(() => linearizability({ model: 'set', initial: [1] })).toThrow(refused(/every object starts empty/));
-    expect(() => linearizability({ model: 'counter', initial: 'x' })).toThrow(refused(/It must be a number/));
+    expect(() => linearizability({ model: 'counter', initial: 'x' })).toThrow(
+      refused(/The initial value must be a number/),
+    );
     expect(() => linearizability({ model: 'bank', initial: { a: 'x' } })).toThrow(
       refused(/a balance for each account/),
     );
     expect(() => linearizability({ model: 'cas-register', initial: [1] })).toThrow(
-      refused(/It must be a single value/),
+      refused(/The initial value must be a single value/),
     );
     await expect(async () => verdict('stack', undefined, done(1, 2, 0, 'write', { value: 1 }))).rejects.toThrow(
       /a stack has no operation "write"/,

@@ -218,7 +218,7 @@ describe('checkInParallel', () => {
 
   inTurn(it).each([
     ['throws', throwingRegister, 'model "superstitious register", key "b": 13 is not a value'],
-    ['ends its thread', quittingRegister, 'model "quitting register", key "b": the worker ended by itself'],
+    ['ends its thread', quittingRegister, 'model "quitting register", key "b": the worker thread exited unexpectedly'],
   ])('a model that %s is an error that names model and key', async (_, make, message) => {
     const operations = [write('a', 1, 0), write('b', 13, 0)];
     const source = { module: USERS, factory: make.name };

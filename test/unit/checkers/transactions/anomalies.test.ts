@@ -478,7 +478,7 @@ describe('the story', () => {
       'T2 (p5, 1.320–1.400 s): append 5 to x; append 1 to y.',
       "T1 read x = [4], without T2's 5: T1 must come before T2.",
       "T1 read y = [1], which contains T2's 1: T2 must come before T1.",
-      'No order of these transactions satisfies all of this.',
+      'No order of these transactions satisfies all of these constraints.',
     ]);
     expect(anomaly?.title).toBe(
       'no order of T1 (p7, 1.250–1.500 s) and T2 (p5, 1.320–1.400 s) is possible: T1 must come before T2, and T2 before T1',

@@ -201,7 +201,9 @@ describe('the verdict is unknown, with the reason,', () => {
     let time = 0;
     const results = weakerModels(casRegister(), history, { timeoutMs: 20, now: () => time++ });
     expect(results.map(({ verdict }) => verdict)).toContain('unknown');
-    expect(results[0]?.reason).toBe('neither an order nor a contradiction was found within the time allowed');
+    expect(results[0]?.reason).toBe(
+      'neither a valid order of the operations nor a contradiction was found within the time allowed',
+    );
   });
 });
 

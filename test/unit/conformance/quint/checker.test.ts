@@ -189,7 +189,7 @@ describe('the action for all steps', () => {
     const notes: string[] = [];
     const events = [{ action: 'deposit', args: [5], state: { clock: 0, balance: 5 } }];
     expect(checkFiles(specified(BANK), [events], {}, notes).verdict).toBe('valid');
-    expect(notes).toEqual(['deposit does not assign all variables: the others kept their values']);
+    expect(notes).toEqual(['deposit does not assign all variables: the unassigned variables kept their values']);
   });
 });
 

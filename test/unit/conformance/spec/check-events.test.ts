@@ -41,11 +41,11 @@ describe('checkEvents', () => {
 
   it.each([
     [{ laps: undefined }, 'the event lacks the parameter laps'],
-    [{ laps: '1' }, 'laps is "1", but in the specification a number'],
+    [{ laps: '1' }, 'laps is "1", but the specification expects a number'],
     [{ laps: 'a' }, 'If it is a node, list laps in nodeFields'],
     [{ to: 1 }, 'to is 1, but the nodes are a, b'],
     [{ state: { hold: false } }, 'state has hold, but the variables are holds, laps, gaveTo'],
-    [{ state: { laps: '1' } }, 'laps is "1", but in the specification a number'],
+    [{ state: { laps: '1' } }, 'laps is "1", but the specification expects a number'],
     [{ state: 'holder' }, 'state must be an object'],
     [{ name: 'Send' }, 'a Send needs a "message"'],
     [{ name: 'Send', message: {} }, 'the message needs a "type"'],

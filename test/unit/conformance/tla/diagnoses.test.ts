@@ -90,7 +90,7 @@ it('a constant beyond 32 bits is an error', () => {
 });
 
 it('a file must have the name of its module, also if another module extends it', () => {
-  expect(() => modelOf('Misnamed')).toThrow('Misnamed.tla, line 1: the names of file and module differ');
+  expect(() => modelOf('Misnamed')).toThrow('Misnamed.tla, line 1: the file name and the module name differ');
   expect(() => new Sources(moduleWith('EXTENDS A', { 'A.tla': '\n---- MODULE B ----\n====' }))).toThrow(
     'A.tla, line 2',
   );

@@ -115,7 +115,7 @@ function lacks(
     `${earlier.leader} led term ${earlier.term}, and its commit index covered ${inWords(entry)} (line ${line}).`,
     isShort
       ? `${later.leader} asked for votes in term ${later.term} with a log that ends at ${inWords(start.last)} (line ${start.line}), and led that term (line ${later.line}).`
-      : `By its messages as leader of term ${later.term} (from line ${later.line} on), the entry of ${later.leader} at index ${entry.index} is of term ${rangeInWords(terms)}.`,
+      : `According to its messages as leader of term ${later.term} (from line ${later.line} on), the entry of ${later.leader} at index ${entry.index} is of term ${rangeInWords(terms)}.`,
   ];
   return { entry: inWords(entry), evidence };
 }

@@ -133,12 +133,12 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
     };
     if (log === undefined || (asked && point.term === leader.term && point.index <= elected.last.index)) {
       leader.isVoid = true;
-      const shown = `By its earlier messages of term ${leader.term}, its entry at index ${point.index} is of term ${rangeInWords(own)}.`;
+      const shown = `According to its earlier messages of term ${leader.term}, its entry at index ${point.index} is of term ${rangeInWords(own)}.`;
       const isReplaced = log !== undefined || own.from === own.to;
       const finding = {
         rule: isReplaced ? LEADER_APPEND_ONLY : PARTIAL_RULES.appendEntries,
         evidence: [log !== undefined && asked ? asked : shown],
-        allowed: isReplaced ? 'to keep the entries of its log' : 'a log along which terms do not decrease',
+        allowed: isReplaced ? 'to keep the entries of its log' : 'a log whose terms never decrease',
         did,
       };
       if (!reportsEcho(sighting, leader, finding, hasIt)) report(sighting, finding);

@@ -228,7 +228,7 @@ export class Leadership {
       title: `${id} stayed in a joint configuration that it had committed`,
       story: [
         `${showTime(fromUs)}: ${id} had committed an entry of its term ${this.term}, and the configuration with ${this.voters.describe()}.`,
-        `${showTime(dueUs)}: it had not appended the new configuration. Whoever leads must complete the change (thesis §4.3).`,
+        `${showTime(dueUs)}: it had not appended the new configuration. The current leader must complete the membership change (thesis §4.3).`,
       ],
     }));
     return NEVER;

@@ -84,7 +84,7 @@ export class Voter {
       title: `${id} granted ${to} a pre-vote, although it ${although}`,
       story: [
         `${showTime(timeUs)}: ${to} asked ${id} for a pre-vote for term ${term}, and got it. ${id} ${although}.`,
-        `Within ${formatDuration(timing.electionUs)} of hearing from a leader, a node must refuse. Otherwise a node that hears nobody deposes a working leader (thesis §9.6).`,
+        `Within ${formatDuration(timing.electionUs)} of hearing from a leader, a node must refuse. Otherwise a node that has lost contact with a working leader could depose that leader (thesis §9.6).`,
       ],
     }));
   }

@@ -189,12 +189,12 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ],
   [
     'b had entries of terms 2, unknown, 1 after index 0 of term 0',
-    'a log along which terms do not decrease',
+    'a log whose terms never decrease',
     [...silent, begins('b', [2, undefined, 1], 2)],
   ],
   [
     'b had entries of terms 2, 1 after index 3 of term unknown',
-    'a log along which terms do not decrease',
+    'a log whose terms never decrease',
     [...silent, at('b', 'InitState', { snapshotIndex: 3, log: [{ term: 2 }, { term: 1 }] })],
   ],
 ];

@@ -287,7 +287,7 @@ describe('raftPartial', () => {
 
   it('the verdict is unknown for a trace that is empty, lacks a node or a leader, or has foreign events', () => {
     expect(judgePartial([]).verdict).toBe('unknown');
-    expect(judgePartial(starts).summary).toContain('too little to check any rule');
+    expect(judgePartial(starts).summary).toContain('too little information to check any rule');
     expect(judgePartial(leading('a', 1), ['a', 'd']).summary).toContain('d recorded nothing');
     expect(judgePartial(replicated, ['a', 'b']).summary).toContain('not checked completely');
     for (const lines of [starts, replicated.filter(({ node }) => node !== 'c')]) {

@@ -208,7 +208,10 @@ describe('the verdict of raftPartial', () => {
 
   it('is unknown if no rule could be checked', () => {
     const { verdict, summary } = judgePartial(NODES.map((node) => at(node, 'Compact', { index: 1 })));
-    expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('has too little to check any rule')]);
+    expect([verdict, summary]).toEqual([
+      'unknown',
+      expect.stringContaining('has too little information to check any rule'),
+    ]);
     const led = judgePartial(
       starts.flatMap((line) => [line, send(line.node as string, 'a', 'RequestVoteResponse', { term: 0 })]),
     );
