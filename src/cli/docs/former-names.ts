@@ -16,7 +16,10 @@ const FIELDS_WITH_EXAMPLES = `
   .trim()
   .split(/\s+/);
 
-/** Topics that were renamed, each with its name of today. Stored reports and users' notes still have the former names. */
+/**
+ * Topics that were renamed, each with its name of today. Stored reports and users' notes still have the former names.
+ * A few entries are other words that users try for a topic, such as its singular.
+ */
 export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     '--peers': 'command',
@@ -34,8 +37,11 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
     'code-coverage': 'coverage',
     dataa: 'poststart',
     'early-breaks': 'early-connection-timeouts',
+    'election-timeout': 'election-time',
     'electionms-600': 'steadiness',
+    'false-alarm': 'false-alarms',
     'find-the-commit': 'bisect',
+    flaky: 'flaky-failures',
     functions: 'faults-at-a-function',
     greetconnection: 'greet',
     guest: 'simulator',
@@ -46,6 +52,7 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
     iscompletelines: 'iscomplete',
     'isreadonly-true': 'volumes',
     'json-output-for-scripts': 'json',
+    lease: 'leases',
     libraft: 'packages',
     'n1-healthy': 'dependson',
     'n2-started': 'dependson',
@@ -63,6 +70,7 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map(
     races: 'races-between-threads',
     'resume-a-campaign': 'resume',
     sequences: 'scripted-scenarios',
+    snapshot: 'snapshots',
     'start-with-what-you-have': 'contents',
     'the-moment': 'choose-where-to-stop',
     'the-parts-of-the-services': 'which-services-get-faults',
