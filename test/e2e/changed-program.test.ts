@@ -59,7 +59,9 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     // The budget only stores the schedule. That may take 10 s, so the clock is slowed for a busy machine.
     const [now, beganMs] = [performance.now.bind(performance), performance.now()];
     using _clock = vi.spyOn(performance, 'now').mockImplementation(() => beganMs + (now() - beganMs) / 30);
-    shrunk = JSON.parse((await assay('shrink', found, '--budget', '1ms', '--json')).stdout).smallest.id;
+    const shrinking = await assay('shrink', found, '--budget', '1ms', '--json');
+    expect(JSON.parse(shrinking.stdout).smallest, shrinking.stdout + shrinking.stderr).not.toBeNull();
+    shrunk = JSON.parse(shrinking.stdout).smallest.id;
     stored = await readScheduleFile(join(folder, 'results', shrunk, 'schedule.json'));
     const faults = stored.schedule.faults.map(({ after: _, ...timed }) => timed);
     write('timed.json', { ...stored.schedule, faults });

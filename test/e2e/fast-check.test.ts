@@ -50,7 +50,7 @@ describe("the manual's workload with fast-check", () => {
   inTurn(it)('ends a run with the way out if a value is no JSON', async () => {
     const ended = await assay(folderWith(WORKLOAD.replace('fc.string()', 'fc.bigInt()')), `${RUN} 1`.split(' '));
     expect(ended.exitCode).toBe(255);
-    expect(ended.all?.replace(/\s+/g, ' ')).toMatch(/drew a bigint as operation\.value.*Convert it with \.map/);
+    expect(ended.all?.replace(/\s+/g, ' ')).toMatch(/generated a bigint as operation\.value.*Convert it with \.map/);
   });
 });
 

@@ -77,7 +77,7 @@ describe('a node that misbehaves', () => {
   it('and garbles a line of lock-step is told the right ones', () =>
     ends(`echo '{"idle":true,"wake":5}'; read -r line`, 'The lines of lock-step are'));
 
-  inTurn(it)('and logs for ever spins', () => ends('yes >&2', 'spins without waiting'));
+  inTurn(it)('and logs for ever spins', () => ends('yes >&2', 'runs in a busy loop without waiting'));
 
   nightly(it)('and spins makes the run unknown, with its stack', async () => {
     const { record } = await runNode(

@@ -30,7 +30,7 @@ describe('the README', () => {
   it('refers to a page that lists exactly the existing commands', async () => {
     const { stdout } = await quickAssay(temporaryFolder(), ['--help']);
     const existing = [...stdout.matchAll(/^ {2}(?!assay )([a-z-]+) /gm)].map(([, name]) => name);
-    const named = new Set([...commands.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name));
+    const named = new Set([...commands.matchAll(/^\| `([a-z][a-z-]*)` \|/gm)].map(([, name]) => name));
     expect([...named].sort()).toEqual(existing.filter((name) => name !== undefined).sort());
   });
 });

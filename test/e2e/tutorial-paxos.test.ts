@@ -14,7 +14,7 @@ const steps = (...numbers: number[]) =>
   PAGE.split(/^(?=## )/m)
     .filter((section) => numbers.some((number) => section.startsWith(`## ${number}. `)))
     .join('');
-const TO_FIRST_RUN = steps(1, 2, 4).replace(/^A hunt chooses .*/ms, '');
+const TO_FIRST_RUN = steps(1, 2, 4).replace(/^To get a shorter example.*/ms, '');
 
 /** Expects that the specification refused the first run: its report says so, and so does a check of its stored trace. */
 async function expectRefusal(folder: string): Promise<void> {

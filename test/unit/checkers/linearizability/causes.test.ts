@@ -62,7 +62,7 @@ describe('a read of an older value', () => {
         [10, 'n1', 'cas', [1, 3], 'k1', 100],
         [20, 'n2', 'read', 2],
         [50, 'n1', 'read', 3],
-        [9000, 'n1', 'read', 3],
+        [9000, 'n1', 'cas', [3, 4]],
       ]).anomalies[0];
     expect(after(0)).toMatchObject({ kind: 'stale-read', formerKind: 'lost-write' });
     expect(after(5)).toMatchObject({ kind: 'lost-write' });

@@ -162,6 +162,6 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
 
   it('is refused if its program is WebAssembly', async () => {
     const system = defineSystem({ ...REGISTERS, companions: { tools: { program: 'tool.wasm' } } });
-    await expect(simBackend.requireStartable?.(system, {})).rejects.toThrow('companion tools is WebAssembly');
+    await expect(simBackend.requireStartable?.(system, {})).rejects.toThrow('auxiliary machine tools is WebAssembly');
   });
 });
