@@ -149,7 +149,7 @@ describe('assay run', () => {
 });
 
 describe('a plugin that throws during a run', () => {
-  it.each(sized(['nemesis'], ['workload', 'nemesis']))(
+  inTurn(it).each(sized(['nemesis'], ['workload', 'nemesis']))(
     'is a failure of the harness, not a violation: %s',
     async (kind) => {
       const folder = temporaryFolder();
@@ -283,7 +283,7 @@ describe('commands over recorded runs', () => {
     }
   });
 
-  it('check accepts a history whose harness was killed while it wrote a line', async () => {
+  inTurn(it)('check accepts a history whose harness was killed while it wrote a line', async () => {
     const { folder } = await validRun();
     // Store the history uncompressed, as it is while a run is in progress.
     const history = join(folder, 'results/latest/history.ndjson');
@@ -356,7 +356,7 @@ describe('the help of run and certify', () => {
     expect(exitCode).toBe(0);
   });
 
-  it("shows the options of a user's own system", async () => {
+  inTurn(it)("shows the options of a user's own system", async () => {
     const folder = temporaryFolder();
     const plugin = readFileSync(join(PACKAGE_ROOT, 'test/scenarios/plugins/careless-primary.ts'), 'utf8');
     mkdirSync(join(folder, 'systems'));
@@ -408,16 +408,19 @@ describe('other commands', () => {
     }
   });
 
-  it('without a Docker engine, doctor still reports on the machine, and clean reports that it cannot look for containers', async () => {
-    const doctor = await quickAssay(temporaryFolder(), ['doctor', '--json']);
-    expect([JSON.parse(doctor.stdout), doctor.exitCode]).toEqual([
-      { simulator: true, process: true, docker: false, findings: expect.any(Array) },
-      0,
-    ]);
-    const clean = await quickAssay(temporaryFolder(), ['clean', '--json']);
-    expect([JSON.parse(clean.stdout), clean.exitCode]).toEqual([{ removed: [] }, 0]);
-    expect(clean.stderr).toMatch(/^Nothing was removed: no Docker engine answers at/);
-  });
+  inTurn(it)(
+    'without a Docker engine, doctor still reports on the machine, and clean reports that it cannot look for containers',
+    async () => {
+      const doctor = await quickAssay(temporaryFolder(), ['doctor', '--json']);
+      expect([JSON.parse(doctor.stdout), doctor.exitCode]).toEqual([
+        { simulator: true, process: true, docker: false, findings: expect.any(Array) },
+        0,
+      ]);
+      const clean = await quickAssay(temporaryFolder(), ['clean', '--json']);
+      expect([JSON.parse(clean.stdout), clean.exitCode]).toEqual([{ removed: [] }, 0]);
+      expect(clean.stderr).toMatch(/^Nothing was removed: no Docker engine answers at/);
+    },
+  );
 });
 
 describe('assay certify', () => {

@@ -35,7 +35,7 @@ describe('assay debug', () => {
     expect(debugged.stderr).not.toContain('differs');
   });
 
-  it("stops after each step of a run's story, and at the violation for one that only explains", async () => {
+  inTurn(it)("stops after each step of a run's story, and at the violation for one that only explains", async () => {
     const { folder, stdout } = await staleRun();
     const ends = [...stdout.matchAll(/^ +(\d+)\. [\d.]+ s to ([\d.]+ s): /gm)];
     expect(ends.length).toBeGreaterThan(1);
@@ -45,7 +45,7 @@ describe('assay debug', () => {
     expect(await stop(ends.length + 1)).toContain(`Stopped at ${ends.at(-1)?.[2]}, at the violation`);
   });
 
-  it('warns if the replay differs from the stored run, also if the moment never comes', async () => {
+  inTurn(it)('warns if the replay differs from the stored run, also if the moment never comes', async () => {
     const { folder } = await staleRun();
     const { file, record } = latestIn(folder);
     writeFileSync(file, JSON.stringify({ ...record, options: { ...record.options, seed: 2 } }));

@@ -115,7 +115,7 @@ it('a hunt of a server says what it needs, and leaves no folder', async () => {
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it('a hunt names a build once, also if other threads perform it', async () => {
+inTurn(it)('a hunt names a build once, also if other threads perform it', async () => {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'workloads'));
   const builder = `const channel = new BroadcastChannel('assay-builds');

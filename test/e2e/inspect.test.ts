@@ -107,7 +107,7 @@ inTurn(it).each(['raft', 'maelstrom'] as const)('the wait for a client ends if n
   await expect(inspectAlone(system, 0)).rejects.toThrow('no debugger attached within 1.00 ms');
 });
 
-it('a port that is taken is named', async () => {
+inTurn(it)('a port that is taken is named', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await new Promise((resolve) => server.once('listening', resolve));

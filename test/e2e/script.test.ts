@@ -91,7 +91,7 @@ describe('a node that spins', () => {
     expect(stdout + stderr).toContain('--backend process');
   });
 
-  it('does not hide a violation', async () => {
+  inTurn(it)('does not hide a violation', async () => {
     const { exitCode, stdout } = await quickAssay(nodeWith('served % 5'), ['run', 'maelstrom', ...FLAGS.split(' ')]);
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining('n0 runs in a busy loop')]);
   });

@@ -85,7 +85,7 @@ inTurn(it)('a replay names the corrections that a stored run or schedule did not
 });
 
 describe('what 0b95538 stored', () => {
-  it('is listed, and a hunt and a proof are cleaned together with their runs', async () => {
+  inTurn(it)('is listed, and a hunt and a proof are cleaned together with their runs', async () => {
     const folder = await stored();
     const serving = assay(folder, ['serve', '--port', '0', '--results', 'hunt-failed']);
     const [url = ''] = /http:\S+/.exec(await untilOutput(serving, /Ctrl-C/)) ?? [];

@@ -104,7 +104,7 @@ describe('a node that misbehaves', () => {
   nightly(spins)(['go', 'spin', /main\./]);
   nightly(spins)(['go', 'yield', /runtime\./]);
 
-  it.skipIf(LACKS.rust)('is not blamed for the threads that WASI lacks', async () => {
+  inTurn(it.skipIf(LACKS.rust))('is not blamed for the threads that WASI lacks', async () => {
     const { record, stdout, stderr } = await runNode(await compileWasi('rust', NODES.rust), [
       ...BRIEFLY,
       '--args',

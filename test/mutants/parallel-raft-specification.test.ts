@@ -7,7 +7,7 @@ import type { Checker } from '../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../src/core/history/trace.js';
 import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
-import { restInTurn } from '../support/turns.js';
+import { inTurn } from '../support/turns.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const SETTING = { nodes: NODES.length, window: 2 };
@@ -75,7 +75,7 @@ describe('a correct run of ParallelRaft', () => {
 });
 
 describe('the step of a mutant is refused, unless the specification has the same defect', () => {
-  restInTurn(it).for<[mutant: string, defect: Defect, guard: string, seed: number]>([
+  inTurn(it).for<[mutant: string, defect: Defect, guard: string, seed: number]>([
     ['parallel-no-merge', 'no-merge', 'IsMerged', 2],
     ['parallel-stale-leader', 'elects-stale-logs', 'MayLead', 1],
     ['parallel-serves-before-merge', 'serves-before-merge', 'MergeIsExecuted', 1],

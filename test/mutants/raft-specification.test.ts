@@ -14,7 +14,7 @@ import { nodeIds } from '../../src/core/kernel/ids.js';
 import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
 import { sized } from '../support/nightly.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
-import { restInTurn } from '../support/turns.js';
+import { inTurn } from '../support/turns.js';
 
 interface Recorded {
   readonly events: readonly TraceEvent[];
@@ -187,7 +187,7 @@ async function refusedRun(mutant: string): Promise<Recorded | undefined> {
 }
 
 describe('the step of a mutant is refused, unless the specification has the same defect', () => {
-  restInTurn(it).each(MATCHES.slice(0, sized(5, undefined)))('%s', async (mutant, defect) => {
+  inTurn(it).each(MATCHES.slice(0, sized(5, undefined)))('%s', async (mutant, defect) => {
     const run = await refusedRun(mutant);
     expect(run).toBeDefined();
     const { events, context } = run as Recorded;

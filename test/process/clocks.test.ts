@@ -48,26 +48,32 @@ describe.skipIf(await lacksCompiler()).concurrent("a jump of a process's wall cl
     while (!(await cluster.faults.inject(JUMP)).probe.detail.includes('it has read its wall clock'));
   });
 
-  it('is refused for a static binary and one of Go, and not confirmed if a script hides such a one', async (context) => {
-    const bare = await compiled(join(temporary, 'static'), 'void _start(void) { for (;;); }', ['-static', '-nostdlib']);
-    const go = await compiled(
-      join(temporary, 'go'),
-      `#include <unistd.h>
+  inTurn(it)(
+    'is refused for a static binary and one of Go, and not confirmed if a script hides such a one',
+    async (context) => {
+      const bare = await compiled(join(temporary, 'static'), 'void _start(void) { for (;;); }', [
+        '-static',
+        '-nostdlib',
+      ]);
+      const go = await compiled(
+        join(temporary, 'go'),
+        `#include <unistd.h>
       __attribute__((section(".go.buildinfo"))) char info[] = "go";
       int main(void) { write(1, "up\\n", 3); pause(); }`,
-    );
-    const unable = (why: string) => ({ able: false, reason: context.expect.stringContaining(why) });
-    context.expect(await abilityWith(bare)).toEqual(unable('is a static binary'));
-    context.expect(await abilityWith(go)).toEqual(unable('is a Go binary'));
-    context.expect(await abilityWith('/bin/sh')).toEqual({ able: true });
-    for (const [script, why] of [
-      [`${go}; exit`, 'go is a Go binary'],
-      [`exec env -i /bin/sh -c 'echo up; read line'`, 'has not loaded the library'],
-    ] as const) {
-      const { cluster, heard } = await lineCluster(context, script, { kinds });
-      await heard(1);
-      const { probe } = await cluster.faults.inject(JUMP);
-      context.expect(probe).toEqual({ confirmed: false, detail: context.expect.stringContaining(why) });
-    }
-  });
+      );
+      const unable = (why: string) => ({ able: false, reason: context.expect.stringContaining(why) });
+      context.expect(await abilityWith(bare)).toEqual(unable('is a static binary'));
+      context.expect(await abilityWith(go)).toEqual(unable('is a Go binary'));
+      context.expect(await abilityWith('/bin/sh')).toEqual({ able: true });
+      for (const [script, why] of [
+        [`${go}; exit`, 'go is a Go binary'],
+        [`exec env -i /bin/sh -c 'echo up; read line'`, 'has not loaded the library'],
+      ] as const) {
+        const { cluster, heard } = await lineCluster(context, script, { kinds });
+        await heard(1);
+        const { probe } = await cluster.faults.inject(JUMP);
+        context.expect(probe).toEqual({ confirmed: false, detail: context.expect.stringContaining(why) });
+      }
+    },
+  );
 });

@@ -46,7 +46,7 @@ describe.concurrent('a node that is a process', () => {
     context.expect([await finish(), crashes, existsSync(dirname(dirname(folder)))]).toEqual([undefined, [], false]);
   });
 
-  it.for([
+  inTurn(it).for([
     [false, ['message', 'request']],
     [true, ['request', 'message']],
   ] as const)('gets its input after a pause; requests first: %s', async ([requestsFirst, order], context) => {

@@ -79,7 +79,7 @@ describe.concurrent("a node's streams", () => {
     });
   });
 
-  it('only warn of a node that did not read before a fault killed it', async (context) => {
+  inTurn(it)('only warn of a node that did not read before a fault killed it', async (context) => {
     const { cluster, wires, finish } = await lineCluster(context, 'exec sleep 600', { limits: { unreadUs: 100_000 } });
     wires.write('n1', 'one line');
     await wait(200);

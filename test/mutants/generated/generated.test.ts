@@ -3,7 +3,7 @@ import { transformSync } from 'esbuild';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { applyPatch } from '../../../src/consensus/patches/apply.js';
 import { nightly, sized } from '../../support/nightly.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 import type { Entry } from '../catalogue/journal.js';
 import type { Label } from './labels.js';
 import { CORES, type Generated, mutantsIn, mutantsOf, sample } from './mutants.js';
@@ -51,7 +51,7 @@ describe('generated mutants', () => {
     expect(ids(sample(mutants, 2, 6))).not.toEqual(ids(sample(mutants, 1, 6)));
   });
 
-  restInTurn(it).each(CORES)('of %s have different ids, and patches that apply and compile', (core) => {
+  inTurn(it).each(CORES)('of %s have different ids, and patches that apply and compile', (core) => {
     const all = mutantsOf(core);
     expect(all.length).toBeGreaterThan(1000);
     expect(new Set(all.map(({ id }) => id)).size).toBe(all.length);

@@ -220,14 +220,17 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
     ),
   );
 
-  it('that of steady service', () =>
+  inTurn(it)('that of steady service', () =>
     expectContract({ timeLimitMs: 8000, rate: 20, operationTimeoutMs: 1000, recoveryMs: 3000 }, readOnly, [
       'steady-service',
-    ]));
+    ]),
+  );
 
   it('that of statuses', () => expectContract({}, forgetful, ['reported-status']));
 
-  it('that of catching up', () => expectContract({}, laggard, ['catch-up']));
+  inTurn(it)('that of catching up', () => expectContract({}, laggard, ['catch-up']));
 
-  it('those of crashes and recovery', () => expectContract({}, { node: crashing }, ['crashes', 'availability']));
+  inTurn(it)('those of crashes and recovery', () =>
+    expectContract({}, { node: crashing }, ['crashes', 'availability']),
+  );
 });

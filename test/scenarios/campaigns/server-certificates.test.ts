@@ -20,7 +20,7 @@ import { planRun } from '../../../src/run/plan/plan-run.js';
 import { type Ending, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const catalogue = withImaginaryServers(await loadCatalogue('.'));
 
@@ -105,7 +105,7 @@ describe('a certification of a server in the simulator', () => {
     expect(record.classics?.completed?.run).toBe(2);
   });
 
-  it('waits for other nodes to serve only under a fault that takes its node away', async () => {
+  inTurn(it)('waits for other nodes to serve only under a fault that takes its node away', async () => {
     const { requests } = await certified();
     const steps = requests
       .filter(({ title }) => title.startsWith('each kind'))
@@ -137,7 +137,7 @@ describe('a certification of a server in the simulator', () => {
     expect(record.evidence?.summary).toMatch(/still lack .*\(loss\)/);
   });
 
-  it.each<[string, Ending]>([
+  restInTurn(it).each<[string, Ending]>([
     ['unknown', 'thin-evidence'],
     ['invalid', { rule: 'panic', checker: 'crashes' }],
   ])('ends as %s if every run does', async (verdict, ending) => {
@@ -219,10 +219,13 @@ describe('a certification of a server in the simulator', () => {
     expect(record.classics?.impossible).toContain('a leader with a minority');
   });
 
-  it('gathers as many faults of each kind as a long profile needs, however few episodes are asked for', async () => {
-    const { record } = await certified({}, { profile: 'standard', variedRuns: 0 });
-    expect(record.verdict).toBe('valid');
-  });
+  inTurn(it)(
+    'gathers as many faults of each kind as a long profile needs, however few episodes are asked for',
+    async () => {
+      const { record } = await certified({}, { profile: 'standard', variedRuns: 0 });
+      expect(record.verdict).toBe('valid');
+    },
+  );
 
   it("plays a user's nemesis", async () => {
     const own = defineNemesis({ ...find('nemesis', 'pause', catalogue.nemeses), name: 'freeze' });
@@ -257,18 +260,21 @@ describe('a certification of a server in the simulator', () => {
     expect(record.evidence?.summary).toContain('Never reached, and so not tested: two leaders');
   });
 
-  it('can be resumed for its missing evidence after a known failure, and advises no more runs after a new one', async () => {
-    const failure = { rule: 'panic', checker: 'crashes' };
-    const failing = (isKnown: boolean): Imagined => ({
-      starves: 'loss',
-      decide: ({ number }) => (number === 1 ? failure : 'valid'),
-      change: ({ number }) => number === 1 && { isKnown },
-    });
-    const first = await certified(failing(true), { variedRuns: 0 });
-    const { environment } = await imagining({ store: first.environment.store });
-    expect((await resumeCampaign(first.record.id, environment)).record.evidence?.verdict).toBe('valid');
-    expect((await certified(failing(false), { variedRuns: 0 })).record.evidence).toBeUndefined();
-  });
+  inTurn(it)(
+    'can be resumed for its missing evidence after a known failure, and advises no more runs after a new one',
+    async () => {
+      const failure = { rule: 'panic', checker: 'crashes' };
+      const failing = (isKnown: boolean): Imagined => ({
+        starves: 'loss',
+        decide: ({ number }) => (number === 1 ? failure : 'valid'),
+        change: ({ number }) => number === 1 && { isKnown },
+      });
+      const first = await certified(failing(true), { variedRuns: 0 });
+      const { environment } = await imagining({ store: first.environment.store });
+      expect((await resumeCampaign(first.record.id, environment)).record.evidence?.verdict).toBe('valid');
+      expect((await certified(failing(false), { variedRuns: 0 })).record.evidence).toBeUndefined();
+    },
+  );
 
   it('tries other seeds after a run whose slow service was excused', async () => {
     const decide = ({ title }: RunRequest): Ending => (title === 'each kind of fault (sim)' ? 'excused' : 'valid');

@@ -204,7 +204,7 @@ describe("a guest's handler of a failed write", () => {
   });
 });
 
-it('an excused panic after the end of the history is counted, also in a check of the stored run', async () => {
+inTurn(it)('an excused panic after the end of the history is counted, also in a check of the stored run', async () => {
   const AT_START = `setInterval(() => console.error('Exception in thread "a" java.net.SocketException'), 4)`;
   const [results, catalogue] = [temporaryFolder(), withAsserting({ AT_START })];
   const options = { system: 'asserting', nodes: 1, nemeses: [], timeLimitMs: 300, rate: 20, seed: 1 };

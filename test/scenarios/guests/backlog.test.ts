@@ -3,6 +3,7 @@ import type { PowerDamage } from '../../../src/core/ports/faults.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { inTurn } from '../../support/turns.js';
 import { writeProgram } from '../../unit/guests/javascript/run-script.js';
 
 const catalogue = await loadCatalogue('.');
@@ -45,10 +46,13 @@ async function heardByN1(damage: PowerDamage[], cutUntilUs = 450_000) {
   return { requests: numbers('ask').join(' '), answers: numbers('ask_res').join(' ') };
 }
 
-it('after a power failure with the damage backlog, a node first gets the requests that it has missed, each once', async () => {
-  expect(await heardByN1([])).toEqual({ requests: '1 2 5 8 9 10', answers: '1 2 5 8 9 10' });
-  expect(await heardByN1(['backlog'])).toEqual({ requests: '1 2 5 3 4 6 7 8 9 10', answers: '1 2 5 8 9 10' });
-});
+inTurn(it)(
+  'after a power failure with the damage backlog, a node first gets the requests that it has missed, each once',
+  async () => {
+    expect(await heardByN1([])).toEqual({ requests: '1 2 5 8 9 10', answers: '1 2 5 8 9 10' });
+    expect(await heardByN1(['backlog'])).toEqual({ requests: '1 2 5 3 4 6 7 8 9 10', answers: '1 2 5 8 9 10' });
+  },
+);
 
 it('a backlog passes no cut', async () => {
   expect((await heardByN1(['backlog'], 950_000)).requests).toBe('1 2 10');

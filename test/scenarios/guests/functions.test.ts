@@ -166,7 +166,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     expect(story[0]).toMatch(/as it enters `put`/);
   });
 
-  it('a program in C is seen although its file is named like a runtime', async () => {
+  inTurn(it)('a program in C is seen although its file is named like a runtime', async () => {
     const file = join(folder, 'node');
     cpSync(bin, file);
     const { view } = await observed(runOf(file, {}));

@@ -103,7 +103,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(record.facts.notTested).toContain('faults aimed at the leader');
   });
 
-  it('run a finally_ also if the time limit comes before the end of a driver', async () => {
+  inTurn(it)('run a finally_ also if the time limit comes before the end of a driver', async () => {
     const { steps } = await perform(setUpWith({ singleton_driver_a: 'sleep 5', finally_b: '' }), { timeLimitMs: 1000 });
     expect(steps.slice(1)).toEqual(['ok singleton_driver_a', 'invoke finally_b', 'ok finally_b']);
   });

@@ -194,7 +194,7 @@ describe('a folder of Go', () => {
     },
   );
 
-  it.skipIf(LACKS.go)("names Debian's package of a library that cannot be loaded", async () => {
+  inTurn(it.skipIf(LACKS.go))("names Debian's package of a library that cannot be loaded", async () => {
     vi.stubEnv('GOPROXY', 'off');
     const folder = programWith({
       'go.mod': 'module mine\n\ngo 1.21\n\nrequire example.com/absent v1.0.0 // Debian: golang-absent-dev 1.0.0\n',

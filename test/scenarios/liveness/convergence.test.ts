@@ -145,7 +145,7 @@ describe('servers that never joined the cluster', () => {
     expect(record.narrative.join(' ')).toContain('n2 and n3 had shown no sign of having joined the cluster of n1');
   });
 
-  it('are not suspected if they name the leader', async () => {
+  inTurn(it)('are not suspected if they name the leader', async () => {
     expect(
       (
         await runOf(
@@ -160,7 +160,7 @@ describe('servers that never joined the cluster', () => {
 describe('replicas of PBFT that answer no client', () => {
   const mute = (...nodes: string[]) => dropping(pbft, 1e6, (id, { kind }) => nodes.includes(id) && kind === 'reply');
 
-  it('are named in a warning if the cluster can spare them', async () => {
+  inTurn(it)('are named in a warning if the cluster can spare them', async () => {
     const record = await runOf(mute('n1'), { nodes: 4, rate: 20 });
     expect([record.verdict, checkOf(record, 'at-rest')]).toMatchObject([
       'valid',

@@ -34,7 +34,7 @@ const isUpdate = ({ f }: Operation) => f !== 'read';
 const ONLY_CAS = { workloadOptions: { cas: 1 } };
 
 describe('a cluster that does not recover in time', () => {
-  restInTurn(it).for<Case>([
+  inTurn(it).for<Case>([
     ['it is overloaded', {}],
     ['its backlog takes 10 minutes', { workMs: 5000 }],
     ['it refuses most updates with good reason', {}, ONLY_CAS],
@@ -85,7 +85,7 @@ describe('a cluster that does not recover in time', () => {
   /** Options with so short a recovery time that no client sends a request during it. */
   const UNASKED = { nodes: 1, rate: 3, recoveryMs: 10, operationTimeoutMs: 100 };
 
-  it.for<Case>([
+  restInTurn(it).for<Case>([
     ['valid', { workMs: 20, wedges: WRITES_OF_K2, refuses: true }, { rate: 40 }],
     ['unknown', { workMs: 2000, wedges: () => true }, UNASKED],
   ])('is stuck although its history shows availability as $0', async ([shown, queueing, options]) => {
@@ -106,7 +106,7 @@ describe('a cluster that does not recover in time', () => {
     expect(await judged()).toBe(shown);
   });
 
-  it('is not stuck because it refuses some kinds of transactions', async () => {
+  inTurn(it)('is not stuck because it refuses some kinds of transactions', async () => {
     const raft = find('system', 'raft', all.systems);
     const client: System['client'] = (context) => {
       const real = raft.client(context);
@@ -164,7 +164,7 @@ describe('a cluster that does not recover in time', () => {
     },
   );
 
-  it('is not excused if a node crashes while it works off its backlog', async () => {
+  inTurn(it)('is not excused if a node crashes while it works off its backlog', async () => {
     const record = await runWith({ workMs: 5000, crashesAfter: 5 });
     expect(record.checks[0]).toMatchObject({ checker: 'crashes', verdict: 'invalid' });
     expect(record.checks[0]?.anomalies[0]?.fromUs).toBeGreaterThan(record.durationUs);

@@ -63,7 +63,7 @@ inTurn(it)('twins of the leader split a store whose quorum is too small', async 
   expect((await betrayed({ args: '2' })).broken).toContain('linearizability');
 });
 
-it('a node with amnesia need not answer a final read', async () => {
+inTurn(it)('a node with amnesia need not answer a final read', async () => {
   const bin = 'test/nodes/javascript/broadcast.mjs';
   // The node stores nothing, so its amnesia is no evidence.
   expect((await betrayed({ bin, behaviour: 'amnesia', workload: 'broadcast' })).broken).toEqual(['evidence']);

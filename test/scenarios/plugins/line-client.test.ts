@@ -5,7 +5,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import lines from '../../guests/javascript/systems/lines.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { catalogueOf } from '../../support/short-adapters.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 const RUN = { system: 'lines', seed: 1, timeLimitMs: 2000, rate: 40, operationTimeoutMs: 100 };
 const TIMES = { interval: '400ms', duration: '300ms' };
@@ -17,7 +17,7 @@ async function runUnder(nemesis: RunOptions['nemeses'][number]) {
 }
 
 describe('a client for lines in the simulator', () => {
-  restInTurn(it).each([
+  inTurn(it).each([
     { name: 'pause', options: { ...TIMES, target: 'all' } },
     { name: 'packet', options: { ...TIMES, kind: 'late-requests', delay: '200ms', probability: '0.8' } },
   ])('times out under $name, gives no operation a late answer, and replays', async (nemesis) => {

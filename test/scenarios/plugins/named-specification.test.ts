@@ -78,7 +78,7 @@ describe("a user's Raft that names raft", () => {
     },
   );
 
-  it('is told which of its steps were left out', async () => {
+  inTurn(it)('is told which of its steps were left out', async () => {
     const [result] = ofTrace(await runOf(smallRaft, { systemOptions: { records: 'own-steps' } }));
     expect(result?.caveat).toBe('warning');
     expect(result?.summary).toMatch(/did not check steps that raft does not have: Execute \(trace.ndjson, line \d+;/);
@@ -152,7 +152,7 @@ describe('a port of a reference that never records one kind of step', () => {
     expect(result?.marked).toContainEqual(expect.objectContaining({ reason: 'unrecorded', nodes: expect.any(Array) }));
   });
 
-  it('of raft, BecomeCandidate, gets the check of partial traces', async () => {
+  inTurn(it)('of raft, BecomeCandidate, gets the check of partial traces', async () => {
     const port = defineSystem({ ...find('system', 'raft', ours.systems), name: 'port', specification: 'raft' });
     const node = recording(port, (step) => (step.name === 'BecomeCandidate' ? [] : [step]));
     const [result] = ofTrace(await runOf({ ...port, node }));
@@ -251,7 +251,7 @@ describe("a user's steps with built-in names", () => {
     recording(smallRaft, (step) => (step.name === 'InitState' ? steps : []));
 
   const own = [...OTHER_FIELDS.filter(({ name }) => name !== 'Send'), ...SAME_FIELDS];
-  it.each([
+  restInTurn(it).each([
     ['no specification', OTHER_FIELDS, { traceCheckers: () => [] }],
     ['a specification of its own', own, { specification: counting(own) }],
   ])('are stored whole and not read as built-in ones, with %s', async (_, steps, fields) => {

@@ -60,7 +60,7 @@ describe('an adapter with only the required fields', () => {
   });
 });
 
-restInTurn(it).each([
+inTurn(it).each([
   [{ defaultNodes: 1 }, [1]],
   [{ defaultNodes: 1, intolerable: ['power'] }, [1]],
   [{ defaultNodes: 2 }, [2]],
@@ -95,7 +95,7 @@ describe('a run is valid, and warns of what it ignores', () => {
   };
   const short = { timeLimitMs: 1000, rate: 50, nemeses: [], seed: 1 };
 
-  it('in the requests of a client, in its options, and beside `node`', async () => {
+  inTurn(it)('in the requests of a client, in its options, and beside `node`', async () => {
     expect(await warningOf(runOf(CARELESS, { ...short, nodes: 1 }))).toMatch(
       /`clientPort` outside `node`.*`retries` of the options of httpClient.*`timeout` of a request\. Did you mean "timeoutMs".*`moreBodies`/,
     );
@@ -142,7 +142,7 @@ describe('a server that needs an operator', () => {
     expect([...tokens]).toEqual([expect.stringMatching(/^[\da-f-]{36}$/)]);
   });
 
-  it('is set up only when it answers, not when its port opens', async () => {
+  inTurn(it)('is set up only when it answers, not when its port opens', async () => {
     const { afterStart, ...rest } = SEALED;
     const setUp = async (context: SetUpContext<never>) => {
       const prepared = await SEALED.setUp(context);
@@ -159,7 +159,7 @@ describe('a server that needs an operator', () => {
 });
 
 describe("an adapter's timers", () => {
-  it("follow the run's time", async () => {
+  inTurn(it)("follow the run's time", async () => {
     const times: number[] = [];
     const setUp = async ({ clock }: SetUpContext<never>) => {
       const startUs = clock.nowUs();
@@ -181,7 +181,7 @@ describe("an adapter's timers", () => {
 });
 
 describe.skipIf(noSupervisor)('a Linux program', () => {
-  it('has `beside`, `envFile` and `execute`, as an image has', async () => {
+  inTurn(it)('has `beside`, `envFile` and `execute`, as an image has', async () => {
     let output = '';
     const command = {
       command: 'server n1',
@@ -260,7 +260,7 @@ describe('the doctor', () => {
     expect(await complaints({ ...REGISTERS, client })).toMatchObject([{ name: 'outcomes', result: 'failed' }]);
   });
 
-  it('skips an operation that a workload invokes only with other options', async () => {
+  inTurn(it)('skips an operation that a workload invokes only with other options', async () => {
     const catalogue = await catalogueOf({ ...SINGLE, offers: ['read', 'write', 'rare'] });
     const plain = [...catalogue.workloads.values()].find(({ needs }) => needs.join() === 'read,write') as Workload;
     const workloads = new Map([[plain.name, { ...plain, uses: ['rare'] }]]);

@@ -6,12 +6,13 @@ import type { RunEvent } from '../../../src/core/history/events.js';
 import type { Configuration } from '../../../src/core/history/trace.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { violated } from '../../support/mutants.js';
+import { restInTurn } from '../../support/turns.js';
 
 const RESTARTS =
   'kill:target=leader,duration=1800ms,interval=200ms,power:target=all,duration=10ms,interval=6s,rounds=1';
 
 describe('a change of the members that stays at a stage', () => {
-  it.each<[string, (configuration: Configuration) => boolean]>([
+  restInTurn(it).each<[string, (configuration: Configuration) => boolean]>([
     ['learner', ({ learners = [] }) => learners.length === 1],
     ['joint', ({ next }) => next?.length === 3],
   ])('%s: lasts through elections and restarts, while service is judged', async (stage, isAtStage) => {

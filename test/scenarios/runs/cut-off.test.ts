@@ -68,7 +68,7 @@ describe('a run that is cut off', () => {
     expect((await checkFile(store.open(record.id).path, { catalogue, budgetMs: 60_000 })).verdict).toBe('invalid');
   });
 
-  it('is not blamed by a checker that needs its end, but says what that saw', async () => {
+  inTurn(it)('is not blamed by a checker that needs its end, but says what that saw', async () => {
     const register = find('workload', 'register', catalogue.workloads);
     const lost = (isSafety: boolean): Checker => ({
       name: 'mine',

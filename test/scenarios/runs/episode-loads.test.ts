@@ -87,7 +87,7 @@ it('an episode changes the leader under only reads, only updates or no load, and
   expect(mixed.record.durationUs).toBeLessThan(15_000_000);
 });
 
-it('the schedule of such a run gives the same operations', async () => {
+inTurn(it)('the schedule of such a run gives the same operations', async () => {
   const again = await played(mixed.recorder.scheduled(mixed.record.options, SHOWS));
   const answers = ({ events }: typeof mixed) => events.filter(({ kind }) => ['ok', 'fail', 'info'].includes(kind));
   expect(answers(again)).toEqual(answers(mixed));
@@ -105,7 +105,7 @@ it('a steady load hides a leader that reads only after an update', async () => {
   expect((await played(run(['all']), undefined, needingUpdate())).record.verdict).toBe('valid');
 });
 
-restInTurn(it).each([
+inTurn(it).each([
   ['reads', 0],
   ['none', 0],
   ['reads', 4_000_000],

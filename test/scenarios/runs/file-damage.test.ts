@@ -35,7 +35,7 @@ inTurn(it)('the reference Raft recovers from reordered writes and torn sectors',
   expect(damaged.checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
 });
 
-it('the usual damage has nothing that only POSIX allows, and nothing that is left out', async () => {
+inTurn(it)('the usual damage has nothing that only POSIX allows, and nothing that is left out', async () => {
   const { events } = await runWith('all-usual,without=sectors+backlog');
   expect([...new Set(events.join().match(/"damage":\[[^\]]*\]/g))]).toEqual(['"damage":["reorder","recent-names"]']);
 });

@@ -4,7 +4,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 const FAULTS = ['partition', 'kill', 'pause', 'power', 'clock', 'packet'];
 
@@ -27,7 +27,7 @@ async function run(given: Partial<RunOptions>): Promise<RunRecord> {
   });
 }
 
-restInTurn(it).each<[string, Partial<RunOptions>]>([
+inTurn(it).each<[string, Partial<RunOptions>]>([
   ['with signatures', {}],
   ['with MAC vectors and reads from a quorum', { systemOptions: { authentication: 'macs', reads: 'read-only' } }],
   ['of seven replicas, with appends to lists', { nodes: 7, workload: 'append' }],

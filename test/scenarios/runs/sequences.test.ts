@@ -7,7 +7,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { spansOf } from '../../support/fault-spans.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
 ignoreMachineLoad();
@@ -108,7 +108,7 @@ describe('a sequence of faults', () => {
     expect(record.verdict).toBe('valid');
   });
 
-  it('follows an election to the next leader, and a heal to the node that returns', async () => {
+  inTurn(it)('follows an election to the next leader, and a heal to the node that returns', async () => {
     const cut = 'partition:shape=isolate-leader,interval=1ms,duration=3s';
     const { spans, leaderAt } = await runWith(
       `${cut},after=calm,${cut},after=election,kill:target=one,after=heal,interval=1ms`,
@@ -139,7 +139,7 @@ describe('a sequence of faults', () => {
 describe('the clients of a node', () => {
   const LOAD = { concurrency: 2, rate: 150, nodeClients: 6, operationTimeoutMs: 900 };
 
-  it('go on asking while it is paused, and have reads waiting when it resumes', async () => {
+  inTurn(it)('go on asking while it is paused, and have reads waiting when it resumes', async () => {
     const { events, spans, record } = await runWith(PAUSE_CUT_RESUME.replace('duration=1s', 'duration=3s'), LOAD);
     const { nodes = [], fromUs = 0, untilUs = 0 } = spans[0] ?? {};
     const nodeOf = (process: number) => `n${1 + Math.floor(((process % 20) - 2) / 6)}`;

@@ -13,7 +13,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import type { Progress } from '../../../src/run/record/progress.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 let folder: string;
 beforeEach(() => {
@@ -49,13 +49,10 @@ describe('a run in the simulator', () => {
     expect(other.streamHash).not.toBe(first.streamHash);
   });
 
-  restInTurn(it).each(['raft', 'pbft', 'multiraft'])(
-    'of %s has the report that its files alone give',
-    async (system) => {
-      const path = join(folder, (await run({ system, timeLimitMs: 8000, rate: 20 })).id);
-      expect(readFileSync(join(path, 'report.html'), 'utf8') === (await renderHtml(path))).toBe(true);
-    },
-  );
+  inTurn(it).each(['raft', 'pbft', 'multiraft'])('of %s has the report that its files alone give', async (system) => {
+    const path = join(folder, (await run({ system, timeLimitMs: 8000, rate: 20 })).id);
+    expect(readFileSync(join(path, 'report.html'), 'utf8') === (await renderHtml(path))).toBe(true);
+  });
 
   inTurn(it)('can be checked again from its files, with the same verdicts for history and trace', async () => {
     const record = await run({ systemOptions: { mutant: 'persist-nothing' } });
@@ -96,7 +93,7 @@ describe('a run in the simulator', () => {
     expect(existsSync(traceOf(invalid))).toBe(true);
   });
 
-  it('whose trace was deleted keeps the violations that only the trace shows', async () => {
+  inTurn(it)('whose trace was deleted keeps the violations that only the trace shows', async () => {
     const record = await run({ systemOptions: { mutant: 'persist-ack-before-fsync' } }, () => true);
     expect(existsSync(traceOf(record))).toBe(false);
     const { verdict, checks } = await checkFile(join(folder, record.id), {

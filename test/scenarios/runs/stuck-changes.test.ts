@@ -4,6 +4,7 @@ import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { runChanged } from '../../support/changed-raft.js';
 import { violated } from '../../support/mutants.js';
+import { inTurn } from '../../support/turns.js';
 
 const OPTIONS = {
   system: 'raft',
@@ -22,7 +23,7 @@ describe('a promotion that never ends', () => {
     expect(record.durationUs).toBeLessThan(15e6);
   });
 
-  it('is waited out again if a run from before that check is repeated', async () => {
+  inTurn(it)('is waited out again if a run from before that check is repeated', async () => {
     const stored = await run({ ...OPTIONS, judgesChanges: false });
     const { judgesChanges: _, ...options } = stored.options;
     expect([stored.verdict, stored.durationUs > 60e6]).toEqual(['unknown', true]);

@@ -9,7 +9,7 @@ import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import raft from '../../../src/systems/raft.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 const WORKLOADS = ['list-append', 'rw-register', 'long-fork', 'monotonic'] as const;
 
@@ -184,7 +184,7 @@ describe.each(WORKLOADS)('workload %s', (workload) => {
 });
 
 describe('a planted bug', () => {
-  restInTurn(it).each([
+  inTurn(it).each([
     ['list-append', 'transactions that others interrupt', inSteps, 'G-single'],
     ['rw-register', 'stale snapshots', stale, 'G-single-realtime'],
     ['rw-register', 'transactions that others interrupt', inSteps, 'G-single'],
@@ -199,7 +199,7 @@ describe('a planted bug', () => {
     expect(kindsIn(record), judged(record)).toContain(kind);
   });
 
-  it('is no violation where the promised level allows it', async () => {
+  inTurn(it)('is no violation where the promised level allows it', async () => {
     const record = await run(forked, 'long-fork', { isolation: 'read-committed' });
     expect(record.verdict, judged(record)).toBe('valid');
   });

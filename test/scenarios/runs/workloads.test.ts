@@ -83,7 +83,7 @@ describe.each([...NEW_WORKLOADS, 'register', 'append'])('a workload', (workload)
 });
 
 describe('workload queue', () => {
-  it('also accepts queues without an order, as long as they lose nothing', async () => {
+  inTurn(it)('also accepts queues without an order, as long as they lose nothing', async () => {
     const setting = { workload: 'queue', options: { order: 'any' } };
     const good = await run(correct, setting);
     expect(good.verdict, judged(good)).toBe('valid');
@@ -120,7 +120,7 @@ describe('a register that promises less than linearizability', () => {
 });
 
 describe('reads from any follower', () => {
-  restInTurn(it).each(sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']))(
+  inTurn(it).each(sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']))(
     'violate linearizability, but not eventual consistency: %s',
     async (workload) => {
       const strict = await run(correct, { workload, reads: 'follower' });

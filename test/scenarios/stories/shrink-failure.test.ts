@@ -14,7 +14,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { temporaryFolder } from '../../support/program.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
+import { inTurn } from '../../support/turns.js';
 
 ignoreMachineLoad();
 
@@ -70,7 +70,7 @@ describe('a failure that a campaign found', () => {
     for (const id of store.names()) expect(firstFailureOf(await store.open(id).readRecord())).toMatchObject(failure);
   });
 
-  restInTurn(it).each([
+  inTurn(it).each([
     ['the user has stopped the campaign', simBackend, { signal: AbortSignal.abort() }],
     ['the smaller runs fail only until they are stored', changing((run, kept) => (run > 0 && kept ? {} : BUG)), {}],
     ['no run in real time shows it again', inRealTime(changing((run) => (run > 0 ? {} : BUG))), {}],
@@ -83,7 +83,7 @@ describe('a failure that a campaign found', () => {
     expect(store.names()).toEqual([found.id]);
   });
 
-  it('leaves its schedule, and says that it gave up, if the time suffices for no try', async () => {
+  inTurn(it)('leaves its schedule, and says that it gave up, if the time suffices for no try', async () => {
     const { shrink } = await foundOn(simBackend);
     const unstoredFile = join(temporaryFolder(), 'left.json');
     const { gaveUp, unstored } = await shrink({ unstoredFile, leftMs: () => 0 });
@@ -96,7 +96,7 @@ describe('a failure that a campaign found', () => {
     expect(replayed.story?.join('\n')).toMatch(STORY);
   });
 
-  it('does not say that it gave up if the time has sufficed for a smaller run', async () => {
+  inTurn(it)('does not say that it gave up if the time has sufficed for a smaller run', async () => {
     const { found, store, shrink } = await foundOn(simBackend);
     const isStored = (id: string) => id !== found.id && existsSync(join(store.path, id, 'report.html'));
     const { smallest, story, gaveUp } = await shrink({ leftMs: () => (store.names().some(isStored) ? 0 : Infinity) });

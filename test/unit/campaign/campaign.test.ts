@@ -198,7 +198,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   }
 });
 
-it('a shard of a hunt that was resumed takes the place of the earlier one in a merge', async () => {
+inTurn(it)('a shard of a hunt that was resumed takes the place of the earlier one in a merge', async () => {
   const part = await smallEnvironment({ pool: imaginaryPool(2, endingOf(true)) });
   const stopped = await hunt(RAFT, { ...part, runs: 5, shard: { index: 1, of: 2 } });
   await hunt(RAFT, { ...part, runs: 15, earlier: stopped.record });

@@ -105,7 +105,7 @@ describe('known failures', () => {
     expect(await runsOf({ shard: { index: 2, of: 4 } })).toEqual(whole.filter((_, place) => place % 4 === 1));
   });
 
-  it('limit the time of the runs of a hunt, once it knows how long they take', async () => {
+  inTurn(it)('limit the time of the runs of a hunt, once it knows how long they take', async () => {
     const patienceWith = async (known?: KnownFailures) => {
       const limits: (number | undefined)[] = [];
       const pool = imaginaryPool(1, (_, { patienceMs }) => {
@@ -151,7 +151,7 @@ describe('a run that takes too long', () => {
   const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, seed: 1 });
   const request = { title: 'run', options, keeps: 'never', known: KNOWN_OLD.failures } as const;
 
-  it('is repeated in full if it has no violation', async () => {
+  inTurn(it)('is repeated in full if it has no violation', async () => {
     const { catalogue, store, signal } = await smallEnvironment();
     const environment = { catalogue, store, signal, onProgress: () => {} };
     const { counts, checks } = await performRequest(request, environment);

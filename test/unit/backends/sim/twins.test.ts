@@ -115,7 +115,7 @@ describe('a twin', () => {
 
   inTurn(it.skipIf(isLacking))('of a Linux program does the same', () => withTalkers({ native: true }, changesSides));
 
-  it('has a disk of its own, and its crash is no crash of the node', () =>
+  inTurn(it)('has a disk of its own, and its crash is no crash of the node', () =>
     withTalkers({}, async (talkers) => {
       const { id: original } = await talkers.ask('n1');
       const fault = await talkers.betray('twin', ['n1'], ['n2', 'n3']);
@@ -128,7 +128,8 @@ describe('a twin', () => {
       });
       expect(await talkers.ask('n1')).toMatchObject({ id: original, stored: null });
       expect(talkers.crashes).toEqual([]);
-    }));
+    }),
+  );
 
   it('gives no evidence if it says the same as its original', () =>
     withTalkers({ word: 'same' }, async (talkers) => {

@@ -45,7 +45,7 @@ function configurations(history: SetHistory): number {
 }
 
 describe('a sweep over an object of two states', () => {
-  it('keeps only configurations that no other replaces: between two and three at a return', () => {
+  inTurn(it)('keeps only configurations that no other replaces: between two and three at a return', () => {
     let sum = 0;
     let returns = 0;
     for (let seed = 1; seed <= 60; seed++) {

@@ -96,7 +96,7 @@ describe.each([1, 2])('limits with %i worker(s)', (workers) => {
 });
 
 describe('one worker', () => {
-  it('finds the same every time', async () => {
+  inTurn(it)('finds the same every time', async () => {
     expect(figures(await check(SMALL))).toEqual(figures(await check(SMALL)));
   });
 });

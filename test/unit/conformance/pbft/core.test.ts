@@ -72,7 +72,7 @@ describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and los
   });
 });
 
-it('a primary makes no proposal of its own before the pre-prepares with which its view begins', async () => {
+inTurn(it)('a primary makes no proposal of its own before the pre-prepares with which its view begins', async () => {
   type Sized = ChaosOptions & { readonly size: number };
   type Trace = (options: Sized, observe: (event: TraceEvent) => void) => unknown;
   const verdictOf = (trace: Trace, options: Sized) => {

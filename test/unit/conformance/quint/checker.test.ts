@@ -126,7 +126,7 @@ describe('choices', () => {
     expect(open.summary).toContain('Give more in "picks"');
   });
 
-  it('that lead to equal states count once, in whatever order they fill a set or a map', () => {
+  inTurn(it)('that lead to equal states count once, in whatever order they fill a set or a map', () => {
     const specification = specified(`
       var seen: Set[int]
       var marks: int -> List[int]

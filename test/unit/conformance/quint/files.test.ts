@@ -3,7 +3,7 @@ import { eventsOfItf } from '../../../../src/conformance/follow/itf.js';
 import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-trace.js';
 import { checkEvents } from '../../../../src/conformance/quint/checker.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
-import { restInTurn } from '../../../support/turns.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 import { simulate } from '../../spec/quint.js';
 import { COMMIT, inUtf16, written } from './support.js';
 
@@ -62,7 +62,7 @@ describe('traces that Quint has made', () => {
     traces = (await simulate(COMMIT, { traces: 10, maxSteps: 6, seed: 1, main: 'two' })).traces as Itf[];
   });
 
-  it('are valid, with and without the actions and picks', async () => {
+  inTurn(it)('are valid, with and without the actions and picks', async () => {
     expect(traces).toHaveLength(10);
     const notes: string[] = [];
     for (const { states } of traces) {

@@ -19,7 +19,7 @@ describe('a specification', () => {
     action stay = n' = n
   }`;
 
-  it('imports other files, also with a byte order mark and CRLF, and tells instances apart', () => {
+  inTurn(it)('imports other files, also with a byte order mark and CRLF, and tells instances apart', () => {
     const [main = ''] = written({
       'main.qnt': `\uFEFFmodule main {
         import counter(MOST = 1) as A from "./counter"
@@ -59,7 +59,7 @@ describe('a specification', () => {
     expect(check(specified(bounded, { constants: { MOST: '1' } }), [{ action: 'up' }]).verdict).toBe('valid');
   });
 
-  it.each([
+  inTurn(it).each([
     [{}, 'needs a value for PARTICIPANTS', '--main two'],
     [{ main: 'tow' }, 'has no module "tow"', 'Did you mean "two"?'],
     [{ constants: { PARTICIPANT: '1' } }, 'declares no const or pure val of this name', '"PARTICIPANTS"'],

@@ -244,7 +244,7 @@ describe.each(AUTHENTICATIONS)('a replica with %s, sent more of it than it can k
     expect(world.isUp('n2')).toBe(true);
   });
 
-  it('does not use more memory if all earlier messages are sent again, by any sender', () => {
+  inTurn(it)('does not use more memory if all earlier messages are sent again, by any sender', () => {
     const size = () => {
       const { metrics } = world.core('n2').status();
       return [metrics.pbft_log_slots, metrics.pbft_log_batches, metrics.pbft_pending_requests];

@@ -51,7 +51,7 @@ describe('modules', () => {
     'node_modules/dual/cjs.js': 'module.exports = "required";',
   };
 
-  it('of all kinds load each other', async () => {
+  inTurn(it)('of all kinds load each other', async () => {
     const { halt, lines } = await runScript(await loadScript(writeProgram(FILES)));
     expect(halt).toEqual(EXITED);
     expect(lines).toEqual([
@@ -177,7 +177,7 @@ inTurn(it)('a guest sees no file of the real machine', async () => {
 });
 
 describe('a process ends', () => {
-  it.each([
+  inTurn(it).each([
     ['process.exitCode = 3; setTimeout(() => {}, 100)', 3],
     ['try { process.exit(4) } catch {} console.log("on")', 4],
     ['await new Promise(() => {})', 13],
@@ -214,7 +214,7 @@ describe('a process ends', () => {
     });
   });
 
-  it('with a stack if it spins without a call', async () => {
+  inTurn(it)('with a stack if it spins without a call', async () => {
     const { halt } = await run('setTimeout(function elect() { for (;;); }, 5)', { cpuMs: 300 });
     expect(halt).toEqual({ kind: 'spun', stack: [expect.stringContaining('elect (')] });
   });
@@ -251,7 +251,7 @@ describe('a process ends', () => {
 });
 
 describe('what the simulator lacks', () => {
-  it('may be imported', async () => {
+  inTurn(it)('may be imported', async () => {
     const { halt } = await run(`
       import { spawn } from 'node:child_process';
       import { Worker, isMainThread } from 'node:worker_threads';

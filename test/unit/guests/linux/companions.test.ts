@@ -33,7 +33,7 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
     }),
   );
 
-  it('kills a program with its children, and no other', () =>
+  inTurn(it)('kills a program with its children, and no other', () =>
     withCluster({ companions: { tools } }, async (cluster) => {
       const later = (name: string) => start(cluster, 'tools', bash(`(setsid sleep 1; : > ${name}) & wait`));
       const [victim, bystander] = [later('victim'), later('bystander')];
@@ -42,7 +42,8 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
       expect(await victim.result()).toMatchObject({ kind: 'killed' });
       expect(await bystander.result()).toMatchObject({ code: 0 });
       expect(await start(cluster, 'tools', bash('sleep 1; echo *')).result()).toMatchObject({ stdout: 'bystander\n' });
-    }));
+    }),
+  );
 
   it('stays up when its command has failed, which is logged, and no crash', async () => {
     const [onCrash, onNote, onLogLine] = [vi.fn(), vi.fn(), vi.fn()];

@@ -61,7 +61,7 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
     expect(calls).toBeLessThan(500);
   });
 
-  it.skipIf(lacksTool('go')).each(['sleep', 'epoll', 'futex'])(
+  inTurn(it.skipIf(lacksTool('go'))).each(['sleep', 'epoll', 'futex'])(
     "a Go program is not idle while a goroutine waits in the program's own %s",
     async (call) => expect((await idle(call)).lateMs).toBeLessThan(30),
   );

@@ -34,7 +34,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     }
   });
 
-  it('keeps after a kill all that a process has left, and after a power failure only its disk', () =>
+  inTurn(it)('keeps after a kill all that a process has left, and after a power failure only its disk', () =>
     withGuests(1, async (guests) => {
       const { n1 } = guests;
       const look = async () => {
@@ -54,7 +54,8 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(rebooted).toMatchObject({ disk: second.disk, segment: 'False', up: '60', port: 'done' });
       expect(rebooted.memory).toContain('ENOENT');
       expect(rebooted.boot).not.toBe(first.boot);
-    }));
+    }),
+  );
 
   restInTurn(it).each(['dsync', 'msync'])('syncs only the range that %s covers', async (way) => {
     const seen = new Set<string>();
@@ -96,13 +97,16 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     ]);
   });
 
-  it('shares a port among listeners, lets a full backlog stall, and takes IPv4 on a socket of IPv6', async () => {
-    expect(await once('sharing')).toEqual([
-      'listeners 2 6',
-      "backlog ['done', 'done', 'timed out'] True",
-      'mapped ::ffff:10.0.0.1 True',
-    ]);
-  });
+  inTurn(it)(
+    'shares a port among listeners, lets a full backlog stall, and takes IPv4 on a socket of IPv6',
+    async () => {
+      expect(await once('sharing')).toEqual([
+        'listeners 2 6',
+        "backlog ['done', 'done', 'timed out'] True",
+        'mapped ::ffff:10.0.0.1 True',
+      ]);
+    },
+  );
 
   it('wakes a thread whose robust mutex has lost its owner', async () => {
     expect(await once('bereaved')).toEqual(['EOWNERDEAD']);
@@ -142,7 +146,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(takeLog(guests.n1)).toEqual(['stamp True']);
     }));
 
-  it('connects peers that have a port each on 127.0.0.1, through the faults of their link', () =>
+  inTurn(it)('connects peers that have a port each on 127.0.0.1, through the faults of their link', () =>
     withGuests(1, async (guests) => {
       const { n1, n2 } = guests;
       await probe(guests, n1, 'peer 7001,7002');
@@ -153,11 +157,13 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       takeLog(n1);
       await guests.wait(400);
       expect(new Set(takeLog(n1))).toEqual(new Set(['timed out']));
-    }));
+    }),
+  );
 
-  it("does not lead a node to another's loopback while their ports may be the same", () =>
+  inTurn(it)("does not lead a node to another's loopback while their ports may be the same", () =>
     withGuests(1, async (guests) => {
       await probe(guests, guests.n1, 'peer 7001,7001');
       expect(new Set(await probe(guests, guests.n2, 'peer 7001'))).toEqual(new Set(['ECONNREFUSED']));
-    }));
+    }),
+  );
 });

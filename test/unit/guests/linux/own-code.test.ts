@@ -118,7 +118,7 @@ describe.skipIf(await lacksSupervisor())(
       },
     );
 
-    it('in C, by their folders, and without a static libc', async () => {
+    inTurn(it)('in C, by their folders, and without a static libc', async () => {
       const code = (name: string) => `int puts(const char *); void ${name}(void) { puts(__FILE__); }`;
       const run = project('c', {
         'deps/draft/draft.c': code('save'),

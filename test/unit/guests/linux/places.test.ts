@@ -12,7 +12,7 @@ import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
-import { inTurn } from '../../../support/turns.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 
 const folder = buildFolder();
 const built = (name: string, compiler: string, ...args: string[]) =>
@@ -26,7 +26,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   const lineOf = (text: string) => readFileSync(source, 'utf8').split(text)[0]?.split('\n').length;
   const compiled = (name: string, ...flags: string[]) => built(name, 'cc', '-O2', '-pthread', source, ...flags);
 
-  it.each([['-gdwarf-4'], ['-gdwarf-5', '-gz']])(
+  restInTurn(it).each([['-gdwarf-4'], ['-gdwarf-5', '-gz']])(
     'DWARF tells where they are declared and inlined: %s',
     async (...flags) => {
       const file = await compiled(flags[0], ...flags);

@@ -165,7 +165,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       },
     );
 
-    it("shows a goroutine in a call, and the runtime's own if all are wanted", async () => {
+    inTurn(it)("shows a goroutine in a call, and the runtime's own if all are wanted", async () => {
       const text = await stacksOf({ file: await build('go', '-ldflags=-s -w'), args: ['read'] }, 50, true);
       expect(text).toMatch(new RegExp(`goroutine 1 waits in read on descriptor 0\n(.+\n)+${at('main.act', 'read')}`));
       expect(text).toMatch(/\nruntime\.bgsweep (.|\n)*\nruntime\.sysmon /);

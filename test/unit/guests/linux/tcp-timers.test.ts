@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildFolder, compileC, lacksSupervisor } from '../../../support/native.js';
 import { type StallTimes, simulatedStalls } from '../../../support/tcp-stalls.js';
-import { restInTurn } from '../../../support/turns.js';
+import { inTurn } from '../../../support/turns.js';
 
 const EARLY: StallTimes = { 'connect-once breaks': 3.05, 'user-3s breaks': 3.42 };
 const recovers = (seconds: number): StallTimes => ({
@@ -30,7 +30,7 @@ const REAL: readonly [number, StallTimes][] = [
 describe.skipIf(await lacksSupervisor())("a Linux program's connections", () => {
   const folder = buildFolder();
 
-  restInTurn(it).each(REAL)('break and recover as on Linux, in a cut of %i s', async (cutS, real) => {
+  inTurn(it).each(REAL)('break and recover as on Linux, in a cut of %i s', async (cutS, real) => {
     const simulated = await simulatedStalls(await compileC('stalls.c', folder), cutS);
     expect(Object.keys(simulated).sort()).toEqual(Object.keys(real).sort());
     // The kernel's timers are a few per cent late.

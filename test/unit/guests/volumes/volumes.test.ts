@@ -91,7 +91,7 @@ describe.skipIf(isLacking)('machines in the simulator', () => {
 describe.skipIf(isLacking)('a shared volume in the simulator', () => {
   const owned = { n1: at('/var/data'), reader: machine(at('/theirs')) };
 
-  restInTurn(it).each([
+  inTurn(it).each([
     ['a node', owned, ['n1'], '/var/data'],
     [
       'two companions',

@@ -115,7 +115,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     await expect(stopAt(moment, keeper('never'))).rejects.toThrow(message);
   });
 
-  it('has the hash of the run after its files were written from both sides of a power failure', async () => {
+  inTurn(it)('has the hash of the run after its files were written from both sides of a power failure', async () => {
     const options = keeper('never', { nemeses: [POWER_AT_FOURTH] });
     const { folder, lines, read } = await lookAndGoOn(at('log:noted 3', { nth: 2 }), options);
     expect(read('n1/assay/data/journal')).toBe('entry 1\nentry 2\nentry 3\n');

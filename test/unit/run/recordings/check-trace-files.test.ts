@@ -57,7 +57,7 @@ describe('checkTraceFiles', () => {
     expect(less.checks[0]?.summary).toContain('Not recorded: completed syncs.');
   });
 
-  it('names a misspelt field of an otherwise complete trace', async () => {
+  inTurn(it)('names a misspelt field of an otherwise complete trace', async () => {
     const text = trace.map((event) => `${encodeTraceEvent(event)}\n`).join('');
     const notes = async (content: string) => (await check([write(content)])).notes;
     expect(await notes(text)).toEqual([]);
@@ -128,7 +128,7 @@ describe('checkTraceFiles', () => {
     expect((await check([write(text)], 4)).checks[0]?.summary).toMatch(/n4 recorded nothing|Not steps/);
   });
 
-  it('reads compressed files; the verdict on an empty trace is unknown', async () => {
+  inTurn(it)('reads compressed files; the verdict on an empty trace is unknown', async () => {
     const file = `${lines([])}.gz`;
     writeFileSync(file, gzipSync(withoutDurability.map((event) => `${JSON.stringify(event)}\n`).join('')));
     expect((await check([file])).verdict).toBe('valid');

@@ -5,7 +5,7 @@ import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
 import type { Findings } from '../../../../spec/search/findings.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
+import { inTurn } from '../../../support/turns.js';
 import { exploreNaively } from '../twin.js';
 
 /** One election, one value, no restart: the bounds of standard-raft's small model in Vanlightly/raft-tlaplus. */
@@ -55,7 +55,7 @@ describe('explore', () => {
     }
   }
 
-  restInTurn(it).each<Defect>(['half-is-a-quorum', 'double-vote'])(
+  inTurn(it).each<Defect>(['half-is-a-quorum', 'double-vote'])(
     'reports a violation that a simple search also finds: %s',
     (defect) => {
       const specification = raft({ servers: 2, elections: 2, values: 0, restarts: 0 }, defect);

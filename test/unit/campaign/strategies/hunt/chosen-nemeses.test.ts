@@ -12,6 +12,7 @@ import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { linesOf } from '../../../../support/hunt-checks.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
+import { inTurn, restInTurn } from '../../../../support/turns.js';
 
 const builtIn = await loadCatalogue('.');
 const mine = { ...find('nemesis', 'pause', builtIn.nemeses), name: 'mine' };
@@ -43,7 +44,7 @@ async function hunted(options: SearchOptions, limits: Partial<SearchEnvironment>
 }
 
 describe('a hunt with --nemesis', () => {
-  it.each([
+  restInTurn(it).each([
     ['raft', 'sim', 16],
     ['etcd', 'sim', 4],
     ['etcd', 'docker', 12],
@@ -61,7 +62,7 @@ describe('a hunt with --nemesis', () => {
     expect(runs.filter(({ heal }) => heal)).toEqual([]);
   });
 
-  it('takes one nemesis twice, none, a long interval, and steps in a fixed order', async () => {
+  inTurn(it)('takes one nemesis twice, none, a long interval, and steps in a fixed order', async () => {
     const twice = await hunted(listed('pause:duration=any,pause:duration=1s'));
     expect(new Set(twice.used.map(({ options }) => options.duration))).toEqual(new Set(['any', '1s']));
     expect((await hunted(listed('none'), { runs: 2 })).used).toEqual([]);

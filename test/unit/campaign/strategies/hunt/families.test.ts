@@ -39,19 +39,22 @@ describe('the table of families', () => {
     }
   });
 
-  it('gives each run a few families, and often brings a snapshot and a change of members together', async () => {
-    const drawer = new RunDrawer(RAFT, catalogue);
-    const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.drawNamed(seed)));
-    expect(new Set(drawn.map(({ families }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
-    const alone = FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
-    const mixed = drawn.filter(({ families }) => families.length > 1).flatMap(({ families }) => families);
-    expect(mixed.filter((name) => alone.includes(name))).toEqual([]);
-    const meetings = drawn.filter(
-      ({ run }) => has(run, 'membership') && Number(run.systemOptions.snapshotEntries) <= 16,
-    );
-    expect(meetings.length).toBeGreaterThan(15);
-    expect(drawn.filter(({ run }) => run.heal === 'majority-first').length).toBeGreaterThan(20);
-  });
+  inTurn(it)(
+    'gives each run a few families, and often brings a snapshot and a change of members together',
+    async () => {
+      const drawer = new RunDrawer(RAFT, catalogue);
+      const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.drawNamed(seed)));
+      expect(new Set(drawn.map(({ families }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
+      const alone = FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
+      const mixed = drawn.filter(({ families }) => families.length > 1).flatMap(({ families }) => families);
+      expect(mixed.filter((name) => alone.includes(name))).toEqual([]);
+      const meetings = drawn.filter(
+        ({ run }) => has(run, 'membership') && Number(run.systemOptions.snapshotEntries) <= 16,
+      );
+      expect(meetings.length).toBeGreaterThan(15);
+      expect(drawn.filter(({ run }) => run.heal === 'majority-first').length).toBeGreaterThan(20);
+    },
+  );
 
   it('heals a majority first if the adapter declares no limit but the time of an election', async () => {
     const { steadiness: _, catchUpMs: __, ...raft } = find('system', 'raft', catalogue.systems);

@@ -253,7 +253,7 @@ describe('a hunt', () => {
     ]);
   });
 
-  it('draws no single node, and makes evidence of a run whose faults let no client through', async () => {
+  inTurn(it)('draws no single node, and makes evidence of a run whose faults let no client through', async () => {
     const drawer = new RunDrawer({ system: 'raft', systemOptions: {} }, catalogue);
     const runs = [];
     for (let seed = 0; seed < 60; seed++) runs.push(await drawer.draw(seed));

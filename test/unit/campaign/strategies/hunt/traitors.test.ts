@@ -107,19 +107,22 @@ it('a hunt without traitors still limits the crashes', async () => {
   ]);
 });
 
-it('a server without the promise is hunted as if it could have no traitors, unless the user asks for them', async () => {
-  const able = await hunted(promising(), 6);
-  const { systems } = promising();
-  const unable = await hunted({ ...servers, systems }, 6);
-  expect(able.made).toEqual(unable.made);
-  expect([able.record.leftOut, able.record.hunt?.classics]).toEqual([
-    unable.record.leftOut,
-    unable.record.hunt?.classics,
-  ]);
-  const asked = await hunted(promising(), 1, { withTraitors: 2 });
-  expect(asked.made.map((run) => [traitorsIn(run).length > 0, run.mostFaulty])).toEqual([[true, 2]]);
-  expect(asked.record.command).toContain('--with-traitors 2');
-});
+inTurn(it)(
+  'a server without the promise is hunted as if it could have no traitors, unless the user asks for them',
+  async () => {
+    const able = await hunted(promising(), 6);
+    const { systems } = promising();
+    const unable = await hunted({ ...servers, systems }, 6);
+    expect(able.made).toEqual(unable.made);
+    expect([able.record.leftOut, able.record.hunt?.classics]).toEqual([
+      unable.record.leftOut,
+      unable.record.hunt?.classics,
+    ]);
+    const asked = await hunted(promising(), 1, { withTraitors: 2 });
+    expect(asked.made.map((run) => [traitorsIn(run).length > 0, run.mostFaulty])).toEqual([[true, 2]]);
+    expect(asked.record.command).toContain('--with-traitors 2');
+  },
+);
 
 it('a hunt refuses traitors that its runs cannot have', async () => {
   await expect(hunted(promising(), 1, { withTraitors: 3 })).rejects.toThrow('fewer than two of 4 nodes honest');

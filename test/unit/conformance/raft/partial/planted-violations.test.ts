@@ -20,7 +20,7 @@ describe('a violation in a partial trace', () => {
     );
   });
 
-  it('is neither found nor excused in any kind of the legal trace', () => {
+  inTurn(it)('is neither found nor excused in any kind of the legal trace', () => {
     const accused = KINDS.flatMap(([name, kind]) => {
       const { anomalies, caveat, summary } = judgePartial(kind(LEGAL));
       return anomalies.length > 0 || caveat !== undefined ? [`${name}: ${summary}`] : [];

@@ -91,7 +91,7 @@ describe('random walks of the specification', () => {
     expect(moves.some(happens)).toBe(true);
   });
 
-  it('are accepted by the engine, also if the traces of the nodes are read one after the other', () => {
+  inTurn(it)('are accepted by the engine, also if the traces of the nodes are read one after the other', () => {
     for (const { plan, moves } of WALKS) {
       const lines = record(moves);
       const results = [judgeSteps(lines, plan, true), judgeSteps(nodeByNode(lines), plan)];

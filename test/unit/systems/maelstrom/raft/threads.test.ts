@@ -21,7 +21,7 @@ function judge(seed: number, quirk?: Trial['quirk'], dialect: Trial['dialect'] =
 const SEEDS = Array.from({ length: sized(2, 100) }, (_, at) => at + 1);
 
 describe('nodes with threads, under loss, duplication, reordering and kills', () => {
-  restInTurn(it).each(Object.entries(DIALECTS))(
+  inTurn(it).each(Object.entries(DIALECTS))(
     'break no rule if they are correct, and show a bug: %s',
     (_name, dialect) => {
       const results = SEEDS.map((seed) => judge(seed, undefined, dialect));
