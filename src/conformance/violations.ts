@@ -59,3 +59,12 @@ function placeOf(step: TraceEvent): string {
   const type = 'message' in step ? (step.message as { readonly type?: unknown } | null)?.type : undefined;
   return typeof type === 'string' ? `${step.name} ${type}` : step.name;
 }
+
+/**
+ * The sentence that says what the specification allows instead of a refused step. `allowed` is an infinitive ("to stay
+ * leader") or a noun phrase ("only views after 3"). The node is the subject, so "it" in `allowed` means the node.
+ */
+export function describeAllowed(node: string, allowed: string): string {
+  const verb = /^(not )?to /.test(allowed) ? 'expected' : 'allowed';
+  return `According to the specification, ${node} was ${verb} ${allowed}.`;
+}

@@ -77,7 +77,7 @@ describe('assay spec trace', () => {
     writeFileSync(join(folder, 'changed.ndjson'), `${changed.join('\n')}\n`);
     const broken = await quickAssay(folder, ['spec', 'trace', 'changed.ndjson']);
     expect(broken.stdout).toContain(
-      'Allowed by the specification: to apply nothing, because it has applied everything up to its commit index.',
+      'was expected to apply nothing, because it has applied everything up to its commit index.',
     );
     expect(broken.exitCode).toBe(1);
 

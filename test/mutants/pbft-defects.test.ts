@@ -65,7 +65,7 @@ describe("the defects of PBFT's specification", () => {
         const refusedBy = async (more: Partial<PbftStepsContext>): Promise<string[]> => {
           const { anomalies } = await judged(pbftSteps({ ...context, ...more }), events);
           return anomalies.flatMap(({ title, story }) =>
-            story[1]?.startsWith('Allowed by the specification') ? title : [],
+            story[1]?.startsWith('According to the specification') ? title : [],
           );
         };
         const [first] = await refusedBy({});

@@ -105,8 +105,11 @@ export class RecordReader {
   }
 
   private notesOnClients(): string[] {
-    if (this.clientField !== undefined) return [`the records have no "process": "${this.clientField}" is used instead`];
-    return this.anonymous ? ['the records have no "process": all are attributed to one client'] : [];
+    if (this.clientField !== undefined)
+      return [`the records have no "process" field, so the field "${this.clientField}" is used instead`];
+    return this.anonymous
+      ? ['the records have no "process" field, so all operations are attributed to one client']
+      : [];
   }
 
   private clientOf(map: { readonly [key: string]: Value }): Value | undefined {

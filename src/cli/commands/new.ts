@@ -144,7 +144,7 @@ function requireSystemFlags(kind: string, flags: NewFlags): void {
 }
 
 const LEADER_ADVICE =
-  'If your system elects a leader, as Raft does, remove `leaderless: true` from the adapter, and return `role`, `leader` and `term` from `status`.';
+  'If your system elects a leader, as Raft does, remove `leaderless: true` from the adapter, and return `role`, `leader`, `term` and `commitIndex` from `status`.';
 
 async function newServer(name: string, flags: NewFlags, session: Session): Promise<void> {
   const { newAdapter } = await import('../templates/new-adapter.js');

@@ -229,6 +229,7 @@ function ownClient(statusPath: string, isByzantine = false): string {
 
 function observationOf(known: KnownServer | undefined): string {
   if (known) return known.observation ? `observation: { ${known.observation} },` : '';
-  return `// Remove this if your nodes keep one leader until it fails, and let \`status\` report \`role\`, \`leader\` and \`term\`.
+  return `// Remove this if your nodes keep one leader until it fails, and let \`status\` report
+  // \`role\`, \`leader\`, \`term\` and \`commitIndex\`.
   observation: { leaderless: true },`;
 }

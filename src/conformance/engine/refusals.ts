@@ -2,7 +2,7 @@ import type { TraceMapping } from '../../../spec/mapping.js';
 import { type Addressed, type Guard, nodeName, type Rule } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { Violations } from '../violations.js';
+import { describeAllowed, Violations } from '../violations.js';
 import type { ReadEvent } from './causal-order.js';
 
 /** A step that the specification does not allow. */
@@ -50,10 +50,10 @@ export class Refusals<Node, Message extends Addressed> {
     this.nodes.add(node);
     this.violations.add(kind, () => ({
       kind,
-      title: `${id} ${refusal.did()} (${place ?? `its event ${eventNumber}`})`,
+      title: `${id} ${refusal.did()} (${place ?? `event ${eventNumber} of ${id}`})`,
       story: [
         `Before event ${eventNumber} of ${id}, at ${place ?? showTime(timeUs)}, it was ${this.state(before)}.`,
-        `Allowed by the specification: ${this.named(refusal.allowed())}.`,
+        describeAllowed(id, this.named(refusal.allowed())),
         `What happened: ${id} ${refusal.did()}.`,
         ruleInWords(rule),
         ...(guard ? [`The guard that failed is ${guard.name}: ${guard.statement}`] : []),

@@ -78,9 +78,13 @@ class MultiRaftSafety implements Checker {
         const { ranges } = this.replica(node, event.group);
         if (ranges.some(({ from, to }) => from <= event.slot && event.slot < to)) break;
         const serves = ranges.map(({ from, to }) => `${from} to ${to - 1}`).join(', ') || 'none';
-        this.violate('ServesOwnRanges', node, timeUs, `answered for slot ${event.slot} in ${event.group}`, [
-          `At that moment, ${event.group} served these slots on ${node}: ${serves}.`,
-        ]);
+        this.violate(
+          'ServesOwnRanges',
+          node,
+          timeUs,
+          `answered a client for key slot ${event.slot} in group ${event.group}`,
+          [`At that moment, ${event.group} served these slots on ${node}: ${serves}.`],
+        );
         break;
       }
       case 'ReleaseRange': {
@@ -102,7 +106,7 @@ class MultiRaftSafety implements Checker {
           move: event.move,
           node,
           timeUs,
-          did: `finished move ${event.move}, whose range no group had taken`,
+          did: `finished range move ${event.move}, although no group had taken over the range`,
         });
         break;
       default:
@@ -112,9 +116,15 @@ class MultiRaftSafety implements Checker {
   private take(event: Extract<TraceEvent, { readonly name: 'TakeRange' }>): void {
     const { node, timeUs, group, move, from, to } = event;
     const replica = this.replica(node, group);
-    const range = `slots ${from} to ${to - 1} in ${group} with move ${move}`;
+    const range = `key slots ${from} to ${to - 1} to group ${group} (range move ${move})`;
     if (replica.lastTaken >= move || replica.ranges.some((own) => own.from < to && from < own.to)) {
-      this.violate('TakesOnce', node, timeUs, `took ${range}, although the group had taken them before`, []);
+      this.violate(
+        'TakesOnce',
+        node,
+        timeUs,
+        `added ${range}, although ${group} had already taken over those slots`,
+        [],
+      );
     }
     replica.lastTaken = move;
     replica.ranges = [...replica.ranges.flatMap((own) => without(own, event)), { from, to }];
@@ -124,7 +134,7 @@ class MultiRaftSafety implements Checker {
       move,
       node,
       timeUs,
-      did: `took ${range}, which no group had released in that move`,
+      did: `added ${range}, although no group had released those slots in that move`,
     });
   }
 

@@ -52,7 +52,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
   function handling(node: Traced, handler: string, ...types: Message['type'][]): Message | undefined {
     const { message } = contextOf(node);
     if (message !== undefined && types.includes(message.type)) return message;
-    node.refuse(handler, `to do so only for a message ${types.join(' or ')} that it has just received`);
+    node.refuse(handler, `to take this step only right after receiving ${types.join(' or ')}`);
     return undefined;
   }
 
@@ -105,7 +105,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       const where = `at index ${(due[place] ?? entries[place])?.index}`;
       node.refuse(
         'HandleSendLog',
-        `to have ${entryName(due[place])} ${where}, as its leader, not ${entryName(entries[place])}`,
+        `to have ${entryName(due[place])} ${where}, as its leader does, not ${entryName(entries[place])}`,
       );
     },
     AcceptEntries(node, { entries }) {

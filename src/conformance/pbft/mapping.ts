@@ -252,7 +252,7 @@ export function pbftMapping(
       const claimed = { view, active: true, slots: [], ...begunWith(node.state, beginning) };
       node.refuse(
         'HandleNewView',
-        `to enter it only with the content of a NEW-VIEW from ${nodeName(primary)}`,
+        `to enter the view only with the content of a NEW-VIEW from ${nodeName(primary)}`,
         claimed,
       );
     },

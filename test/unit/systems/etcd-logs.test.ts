@@ -151,7 +151,7 @@ describe('the logs of etcd as a trace of Raft', () => {
     );
     expect(verdict).toBe('invalid');
     expect(anomalies.map(({ kind, title }) => `${kind}: ${title}`)).toEqual([
-      expect.stringContaining('BecomeFollower: n2 followed n3 in term 6, which n3 did not lead'),
+      expect.stringContaining('BecomeFollower: n2 followed n3 in term 6, but n3 was not the leader of that term'),
     ]);
   });
 

@@ -94,7 +94,7 @@ export class Duties {
     const { eventNumber, timeUs } = since ?? { eventNumber: node.eventNumber, timeUs: node.current.timeUs };
     return {
       kind: rule.name,
-      title: `${id} ${did} (its event ${eventNumber})`,
+      title: `${id} ${did} (event ${eventNumber} of ${id})`,
       story: [
         `At ${showTime(node.current.timeUs)}, ${id} was ${describeState(node.state)}.`,
         `Its duty: ${due}.`,

@@ -36,7 +36,7 @@ export function inTerm(at: At, term: number): void {
     contradictsDisk: term < kept,
     did: `was in term ${term}`,
     to: (state) => {
-      if (term < state.term.from) return `no earlier term than ${state.term.from}`;
+      if (term < state.term.from) return `to be in term ${state.term.from} or later`;
       if (includes(state.term, term)) return pinned(state, term, observed.has('roles'));
       // Treat the next term as the start of a campaign: a node may record its new term before it records its candidacy.
       // {@link hasCampaigned} checks that the candidacy follows.
@@ -235,8 +235,8 @@ export function hasCommittedEntries(at: At, term: number, verb: 'became' | 'was'
   if (lacked === undefined) return;
   contradict(at, {
     rule: PARTIAL_RULES.leaderCompleteness,
-    allowed: `only a leader whose log has index ${lacked.index}, which ${lacked.node} committed in term ${lacked.term}`,
-    did: `${verb} leader of term ${term} with a log to index ${lastIndex}`,
+    allowed: `to lead only with a log that includes index ${lacked.index}, which ${lacked.node} committed in term ${lacked.term}`,
+    did: `${verb} leader of term ${term} with a log that ends at index ${lastIndex}`,
   });
 }
 
@@ -251,7 +251,7 @@ export function isElected(at: At, term: number, voters?: readonly NodeId[]): voi
   if (node.states.some((state) => node.isQuorum(state, counts, term)) && (voters ?? []).every(counts)) return;
   contradict(at, {
     rule: PARTIAL_RULES.becomeLeader,
-    allowed: `to become leader of term ${term} with the votes of a majority; it had received votes from ${[...grants].join(', ') || 'nobody'}`,
+    allowed: `to become leader of term ${term} only with the votes of a majority; it had received votes from ${[...grants].join(', ') || 'nobody'}`,
     did: `became leader of term ${term}${voters === undefined ? '' : ` by the votes of ${voters.join(', ')}`}`,
   });
 }
@@ -264,11 +264,11 @@ export function leads(at: At, term: number, leader: NodeId): void {
   if (other === undefined) return;
   contradict(at, {
     rule: PARTIAL_RULES.electionSafety,
-    allowed: `no other leader of term ${term} than ${other}`,
+    allowed: `to accept ${other} as the only leader of term ${term}`,
     did:
       leader === node.id
-        ? `led term ${term}, which ${other} led too`
-        : `received a message from ${leader} as leader of term ${term}, which ${other} led too`,
+        ? `was leader of term ${term}, but so was ${other}`
+        : `received a message from ${leader} as leader of term ${term}, but ${other} was also leader of that term`,
   });
 }
 
@@ -288,7 +288,7 @@ export function follows(at: At, term: number, leader: NodeId): void {
   contradict(at, {
     rule: PARTIAL_RULES.becomeFollower,
     allowed: `to follow ${actual}, the leader of term ${term}`,
-    did: `followed ${leader} in term ${term}, which ${leader} did not lead`,
+    did: `followed ${leader} in term ${term}, but ${leader} was not the leader of that term`,
   });
 }
 
@@ -366,14 +366,14 @@ export function hasVoted(at: At, vote: NodeId | null): void {
     to: (state) => {
       if (state.vote === vote) return state;
       if (state.vote !== undefined && state.vote !== null) {
-        return `no second vote in term ${inWords(state.term)}, because it has voted for ${state.vote}`;
+        return `to keep its vote for ${state.vote} throughout term ${inWords(state.term)}`;
       }
       // If the node's vote is unknown, accept any vote: it may have been cast before the trace or the process began.
       if (vote === null || state.vote === undefined) return { ...state, vote };
       if (vote === id) {
         return state.roles.includes('candidate') || !observed.has('roles') || isEntering(at, node, state)
           ? { ...state, vote }
-          : 'no vote for itself, because it is not a candidate';
+          : 'not to vote for itself, because it was not a candidate';
       }
       const refusal = strict ? refusedVote(node, state, vote, event.name === 'Vote') : undefined;
       return refusal ?? { ...state, vote };
@@ -397,10 +397,11 @@ export function hasVoted(at: At, vote: NodeId | null): void {
 function refusedVote(node: PartialNode, state: PossibleState, candidate: NodeId, isNow: boolean): string | undefined {
   const term = state.term.from;
   const request = node.asked.get(term)?.get(candidate);
-  if (request === undefined) return `no vote for ${candidate}, which did not ask for one in term ${term}`;
+  if (request === undefined)
+    return `not to vote for ${candidate}, because ${candidate} had not asked for a vote in term ${term}`;
   if (isUpToDate(node, state, request) || (!isNow && node.grantable.has(`${term} ${candidate}`))) return undefined;
   const own = state.log.lastTerm(node.ceiling(state)).from;
-  return `no vote for ${candidate}, whose log is less up-to-date: it ends at index ${request.lastLogIndex ?? 'unknown'} of term ${request.lastLogTerm}, and its own at index ${inWords(state.log.lastIndex)} of term ${own} or later`;
+  return `not to vote for ${candidate}, whose log is less up-to-date. The candidate's log ends at ${request.lastLogIndex === undefined ? 'an entry' : `index ${request.lastLogIndex}`} of term ${request.lastLogTerm}, and the voter's log ends at index ${inWords(state.log.lastIndex)} of term ${own} or later`;
 }
 
 /** §5.4.1: whether the candidate's log may be at least as up-to-date as that of a node in this state. */
@@ -427,7 +428,7 @@ export function voteArrived(at: At, voter: NodeId, term: number): void {
   else if (earlier !== node.id && !observations.unrecorded.explainsSecondVote(voter)) {
     contradict(at, {
       rule: PARTIAL_RULES.voteOnce,
-      allowed: `no second vote of ${voter} in term ${term}, because it has voted for ${earlier}`,
+      allowed: `not to get the vote of ${voter} in term ${term}, because ${voter} had voted for ${earlier}`,
       did: `received the vote of ${voter} in term ${term}, although ${earlier} had received it`,
     });
   }

@@ -2,7 +2,7 @@ import type { MarkedFinding } from '../../../core/contracts/checker.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
-import { Violations } from '../../violations.js';
+import { describeAllowed, Violations } from '../../violations.js';
 import type { Need } from './needs.js';
 import type { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
@@ -11,7 +11,7 @@ import { PARTIAL_RULES, type PartialRule } from './rules.js';
 
 export interface Finding {
   readonly rule: PartialRule;
-  /** What the specification allows instead. */
+  /** What the node was expected to do instead, as an infinitive: "to stay leader", "not to vote for n2". */
   readonly allowed: string;
   /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
@@ -91,10 +91,10 @@ export class Findings {
     this.violations.add(rule.name, () => ({
       kind: rule.name,
       ...(kindOfStep !== undefined && { place: kindOfStep }),
-      title: `${node.id} ${did} (${evidence ? `${file}, line ${line}` : `its event ${number}`})`,
+      title: `${node.id} ${did} (${evidence ? `${file}, line ${line}` : `event ${number} of ${node.id}`})`,
       story: [
         ...(evidence ?? [`Before event ${number} of ${node.id} (${place}), ${describeAll(before)}.`]),
-        `Allowed by the specification: ${allowed}.`,
+        describeAllowed(node.id, allowed),
         `What happened: ${node.id} ${did}${evidence ? ` (${place})` : ''}.`,
         `${rule.name} (${rule.section}): ${rule.statement}`,
       ],
@@ -110,7 +110,7 @@ export class Findings {
       known.times++;
       return;
     }
-    const otherwise = allowed === undefined ? '' : `; otherwise the specification allows: ${allowed}`;
+    const otherwise = allowed === undefined ? '' : `; otherwise ${node.id} was expected ${allowed}`;
     const first = `${node.id} ${did} (${file}, line ${line}), which ${by} would explain${otherwise}`;
     this.excuses.set(rule, { times: 1, first, needs });
   }

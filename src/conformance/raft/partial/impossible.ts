@@ -27,7 +27,7 @@ export function impossible(observations: Observations, event: PartialTraceEvent)
     case 'Send':
       return impossibleMessage(observed, event.message, () => `sent ${event.to} ${describeMessage(event.message)}`);
     case 'Receive': {
-      const did = () => `received from ${event.from} ${describeMessage(event.message)}`;
+      const did = () => `received ${describeMessage(event.message)} from ${event.from}`;
       return impossibleMessage(observations.nodes.get(event.from), event.message, did);
     }
     default:
@@ -40,7 +40,7 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
   if (commitIndex !== undefined && lastIndex !== undefined && commitIndex > lastIndex) {
     return {
       rule: role === 'leader' ? PARTIAL_RULES.advanceCommitIndex : PARTIAL_RULES.followerCommit,
-      allowed: `a commit index of at most ${lastIndex}, where its log ends`,
+      allowed: `to have a commit index of at most ${lastIndex}, where its log ends`,
       did: `had the commit index ${commitIndex}, beyond the end of its log at index ${lastIndex}`,
     };
   }
@@ -59,14 +59,14 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
   if (role === 'leader' && votedFor != null && votedFor !== node) {
     return {
       rule: PARTIAL_RULES.voteOnce,
-      allowed: 'only its own vote, because a candidate votes for itself',
+      allowed: 'to have voted for itself, as every candidate does',
       did: `was leader with a vote for ${votedFor}`,
     };
   }
   if (lastIndex === 0 && lastTerm !== undefined && lastTerm > 0) {
     return {
       rule: PARTIAL_RULES.accept,
-      allowed: 'the last term 0 for an empty log',
+      allowed: 'to report 0 as the last term of an empty log',
       did: `had an empty log that ends with an entry of term ${lastTerm}`,
     };
   }
@@ -116,10 +116,14 @@ function impossibleTerms(rule: PartialRule, verb: string, terms: readonly Term[]
     if (term === undefined) continue;
     if (term < before) {
       const did = `${verb} an entry of term ${term} after one of term ${before}`;
-      return { rule, allowed: 'a log whose terms never decrease', did };
+      return { rule, allowed: 'to see only logs whose terms never decrease', did };
     }
     if (limit !== undefined && term > limit) {
-      return { rule, allowed: `in term ${limit}, no entry of a later term`, did: `${verb} an entry of term ${term}` };
+      return {
+        rule,
+        allowed: `to see only entries of term ${limit} or earlier, because the current term was ${limit}`,
+        did: `${verb} an entry of term ${term}`,
+      };
     }
     before = term;
   }

@@ -208,7 +208,7 @@ function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
     did,
     to: (state) => {
       if (leaderCommit !== undefined && !commits && leaderCommit > state.commit.to) {
-        return `a leaderCommit of at most ${state.commit.to}, its own commit index`;
+        return `to send a leaderCommit of at most ${state.commit.to}, its own commit index`;
       }
       const commit =
         leaderCommit === undefined || leaderCommit <= state.commit.from
@@ -221,7 +221,7 @@ function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
       for (const { index, term } of sent) {
         const next = log.withPoint(index, term);
         if (next === undefined) {
-          return `its own entry at index ${index}, of term ${inWords(log.termAt(index, node.ceiling(state)))}`;
+          return `to send its own entry at index ${index}, which has term ${inWords(log.termAt(index, node.ceiling(state)))}`;
         }
         log = next;
       }
@@ -272,7 +272,7 @@ function requestVote(at: At, to: NodeId, message: PartialMessage & { readonly ty
       to: (state) =>
         node.campaigned.has(term) || node.campaignedInUnknownTerm || !observed.has('starts') || !node.started
           ? state
-          : `no vote request in term ${term}, because it did not campaign in that term`,
+          : `not to request votes in term ${term}, because it was not a candidate in that term`,
       claim: (state) => state,
     });
     return;
@@ -317,7 +317,7 @@ function acknowledges(at: At, to: NodeId, term: number, index: number): void {
     to: (state) => {
       if (strict && index > Math.max(most, state.commit.to, unseen)) {
         return most < 0
-          ? `no acknowledgement, because no entries came from ${to}`
+          ? `not to acknowledge anything, because no entries came from ${to}`
           : `to acknowledge entries only up to index ${most}, the last that ${to} sent`;
       }
       const { lastIndex } = state.log;
@@ -325,7 +325,7 @@ function acknowledges(at: At, to: NodeId, term: number, index: number): void {
       const leaders = node.leadersTerms.get(`${term} ${index}`);
       const log = leaders === undefined ? state.log.reaching(index) : state.log.withPoint(index, leaders);
       return log === undefined
-        ? `to acknowledge index ${index} only with the entry of ${to}, of term ${leaders}; its own is of term ${inWords(node.termAt(state, index))}`
+        ? `to acknowledge index ${index} only if it had the same entry there as ${to}. The leader's entry has term ${leaders}, but the follower's has term ${inWords(node.termAt(state, index))}`
         : { ...state, log };
     },
     claim: (state) => state,

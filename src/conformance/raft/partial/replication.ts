@@ -124,7 +124,7 @@ export function append(at: At, event: Recorded<'Append'>): void {
       if (longer !== undefined) after.push({ ...state, log: longer });
       else
         instead.push(
-          `to append entries of its own term from index ${inWords({ from: log.lastIndex.from + 1, to: log.lastIndex.to + 1 })} on`,
+          `to append entries of its own term at the end of its log (next index: ${inWords({ from: log.lastIndex.from + 1, to: log.lastIndex.to + 1 })})`,
         );
     }
     if (roles.some((role) => role !== 'leader')) {
@@ -180,11 +180,11 @@ function refusedAppend(
 ): string | undefined {
   const end = from + entries.length - 1;
   if (from <= commit.from) return `to keep its log up to index ${commit.from}, which is committed`;
-  if (from > log.lastIndex.to + 1) return `no gap after index ${log.lastIndex.to}`;
+  if (from > log.lastIndex.to + 1) return `to leave no gap in its log after index ${log.lastIndex.to}`;
   if (keeps(log, from, entries)) return `to keep its log up to index ${log.lastIndex.from}, because no entry conflicts`;
-  if (replaced(log, from, entries) === undefined) return 'only entries whose terms do not decrease along its log';
+  if (replaced(log, from, entries) === undefined) return 'to keep a log whose terms never decrease';
   if (!receives) return undefined;
-  if (end > most) return `no entries after index ${most}, the last that a leader sent`;
+  if (end > most) return `to append no entries after index ${most}, the last that a leader sent`;
   if (waiting === undefined) return undefined;
   const points = waiting.flatMap(({ prevLogIndex, prevLogTerm }) =>
     prevLogIndex === undefined ? [] : [{ index: prevLogIndex, term: prevLogTerm }],
@@ -197,7 +197,7 @@ function refusedAppend(
     return `to append the entries that it received, from index ${Math.min(...matching.map(({ index }) => index)) + 1} on`;
   }
   const lacked = points.map(({ index, term }) => `${index}${term === undefined ? '' : ` of term ${term}`}`);
-  return `to reject the entries after index ${lacked.at(-1)}, which its log lacks`;
+  return `to reject the entries after index ${lacked.at(-1)}, because its log lacks that entry`;
 }
 
 /**
@@ -239,11 +239,16 @@ export function endsAt(at: At, index: number): void {
       ({ log, commit }) => log.lastIndex.to !== Number.POSITIVE_INFINITY || log.lastIndex.from + commit.from > 0,
     ),
     shows: 'log',
-    did: index < before ? `had a log that shrank from index ${before} to ${index}` : `had a log to index ${index}`,
+    did:
+      index < before
+        ? `had a log that shrank from index ${before} to ${index}`
+        : `had a log that ends at index ${index}`,
     to: (state) => {
       const { log } = state;
       const ending = log.endingAt(index);
-      return ending === undefined ? `a log that ends at index ${inWords(log.lastIndex)}` : { ...state, log: ending };
+      return ending === undefined
+        ? `to have a log that ends at index ${inWords(log.lastIndex)}`
+        : { ...state, log: ending };
     },
     claim: (state) => ({ ...state, log: state.log.open(state.commit.from, exactly(index)) }),
   });
@@ -259,7 +264,7 @@ export function endsWith(at: At, term: number): void {
     to: (state) => {
       const { from, to } = state.log.lastIndex;
       const last = state.log.lastTerm(node.ceiling(state));
-      if (!includes(last, term)) return `its last entry to be of term ${inWords(last)}`;
+      if (!includes(last, term)) return `to have a log that ends with an entry of term ${inWords(last)}`;
       return from === to ? { ...state, log: state.log.withPoint(from, term) ?? state.log } : state;
     },
     claim: (state) => ({ ...state, log: KnownLog.unknown }),
@@ -278,7 +283,7 @@ export function leaderEndsWith(at: At, { term, lastIndex, lastTerm }: Recorded<'
   at.findings.checked(PARTIAL_RULES.clientRequest);
   contradict(at, {
     rule: PARTIAL_RULES.clientRequest,
-    allowed: `only entries of its own term ${term} after index ${election.lastIndex}`,
+    allowed: `to have only entries of its own term ${term} after index ${election.lastIndex}`,
     did: `had an entry of term ${lastTerm} at index ${lastIndex}`,
   });
 }
@@ -326,7 +331,7 @@ export function committed(at: At, index: number, { advanced = false } = {}): voi
     to: (state) => {
       if (index < state.commit.from) return `to keep its commit index at ${inWords(state.commit)}`;
       if (index > state.log.lastIndex.to)
-        return `a commit index of at most ${state.log.lastIndex.to}, where its log ends`;
+        return `to have a commit index of at most ${state.log.lastIndex.to}, where its log ends`;
       if (!rises(state)) return [reaching(state, index)];
       const after: PossibleState[] = [];
       const instead: string[] = [];
@@ -342,7 +347,10 @@ export function committed(at: At, index: number, { advanced = false } = {}): voi
         // since its last event, and then stepped down.
         const isFree = !receives || recovers || index <= node.allowedCommit;
         if (isFree || (!advanced && node.wasAcknowledged(index))) after.push(reaching(state, index));
-        else instead.push(`a commit index of at most ${node.allowedCommit}, according to its leaders' messages`);
+        else
+          instead.push(
+            `to have a commit index of at most ${node.allowedCommit}, the highest that its leaders' messages allow`,
+          );
       }
       return after.length > 0 ? after : instead.join(', or ');
     },
@@ -374,7 +382,7 @@ function refusedCommit(
   const { term, log } = state;
   const at = node.termAt(state, index);
   if (term.from === term.to && !includes(at, term.from)) {
-    return `to count copies only of entries of its own term ${term.from}; the entry at index ${index} has term ${inWords(at)}`;
+    return `to commit by counting replicas only if the entry is from its own term ${term.from}; the entry at index ${index} has term ${inWords(at)}`;
   }
   if (!counts || term.from !== term.to) return undefined;
   const acknowledged = node.acknowledged.get(term.from);
@@ -382,7 +390,7 @@ function refusedCommit(
   const has = (peer: string) => (peer === node.id ? own : (acknowledged?.get(peer) ?? 0)) >= index;
   if (node.isQuorum(state, has)) return undefined;
   const holders = [...new Set(node.possibleVoters(state)?.flat(2))].filter(has).join(', ') || 'nobody';
-  return `a commit index that a majority acknowledged; index ${index} was acknowledged by ${holders}`;
+  return `to commit only what a majority had acknowledged; index ${index} was acknowledged by ${holders}`;
 }
 
 /** Records that an index was committed in `term` or earlier, and checks that all later leaders have it. */
@@ -448,7 +456,9 @@ function compareCommitted(at: At, index: number, notes: boolean): void {
 
 function toCommitAs({ term, node, isInferred }: CommittedTerm, index: number): string {
   const same = `to commit the entry of term ${term} at index ${index}, as ${node} did`;
-  return isInferred ? `${same}; or else ${node}, as leader, committed an entry of an earlier term (§5.4.2)` : same;
+  return isInferred
+    ? `${same}. Alternatively, ${node} is at fault: as leader, it may have committed an entry of an earlier term (§5.4.2)`
+    : same;
 }
 
 export function applied(
@@ -546,7 +556,7 @@ export function noteEntries(at: At, from: number, entries: Entries): void {
     if (known.value === digest) return;
     contradict(at, {
       rule: PARTIAL_RULES.logMatching,
-      allowed: `the same entry of term ${term} at index ${index} that ${known.node} has, with digest ${known.value}`,
+      allowed: `to have the same entry of term ${term} at index ${index} that ${known.node} has, with digest ${known.value}`,
       did: `had an entry of term ${term} at index ${index} with digest ${digest}`,
     });
   });
@@ -570,7 +580,7 @@ export function notePredecessors(at: At, from: number, entries: Entries, first: 
     at.findings.checked(PARTIAL_RULES.logMatching);
     contradict(at, {
       rule: PARTIAL_RULES.logMatching,
-      allowed: `the entry of term ${term} at index ${index} only after one of term ${entry.before.value}, as in the log of ${entry.before.node}`,
+      allowed: `to have the entry of term ${term} at index ${index} only after an entry of term ${entry.before.value}, as in the log of ${entry.before.node}`,
       did: `had the entry of term ${term} at index ${index} after one of term ${before}`,
     });
   });

@@ -35,8 +35,10 @@ export function install(at: At, event: Recorded<'InstallSnapshot'>): void {
     isChecked: strict,
     did: `installed a snapshot up to index ${index}`,
     to: (state) => {
-      if (strict && !received) return 'no such snapshot, because it has received none that reaches that far';
-      if (index < state.commit.from) return `no snapshot that ends before its commit index ${state.commit.from}`;
+      if (strict && !received)
+        return 'not to install this snapshot, because it had received no snapshot that reaches that far';
+      if (index < state.commit.from)
+        return `not to install a snapshot that ends before its commit index ${state.commit.from}`;
       return {
         ...state,
         log: installed ?? KnownLog.unknown.open(0, atLeast(index)),
@@ -105,13 +107,13 @@ export function covers(at: At, event: Recorded<'TakeSnapshot' | 'Compact'>): voi
     to: (state) => {
       const { log, commit } = state;
       if (index > log.lastIndex.to && observed.has('appends'))
-        return `a snapshot up to index ${log.lastIndex.to} at most, where its log ends`;
+        return `to end its snapshot at or before index ${log.lastIndex.to}, where its log ends`;
       if (index > commit.to && observed.has('commits')) {
-        return `a snapshot up to index ${commit.to} at most, its commit index`;
+        return `to end its snapshot at or before index ${commit.to}, its commit index`;
       }
       const own = log.termAt(index, Number.POSITIVE_INFINITY);
       if (term !== undefined && !includes(own, term))
-        return `a snapshot that ends with its entry of term ${inWords(own)}`;
+        return `to end its snapshot with its own entry of term ${inWords(own)}`;
       // Learn nothing about the commit index from a compaction: a process may drop entries that an earlier process
       // committed, before it knows its own commit index.
       if (!isTaken) return state;

@@ -62,8 +62,8 @@ export function start(at: At, event: Recorded<'InitState'>): void {
   take(at, {
     rule: PARTIAL_RULES.durable,
     isChecked: term !== undefined || votedFor !== undefined || entries !== undefined,
-    did: `started in term ${term ?? 'unknown'}${entries === undefined ? '' : ` with a log to index ${recovered.lastIndex.to}`}`,
-    to: (state) => (lost.length === 0 ? state : `to start with ${lost.join(' and ')}, which was durable`),
+    did: `started in ${term === undefined ? 'an unknown term' : `term ${term}`}${entries === undefined ? '' : ` with a log that ends at index ${recovered.lastIndex.to}`}`,
+    to: (state) => (lost.length === 0 ? state : `to start with ${lost.join(' and ')}, which it had made durable`),
     claim: (state) => state,
   });
   // Whatever the process recovered is durable, because it was read from disk.
@@ -107,7 +107,7 @@ export function logAfter(
   at.findings.checked(PARTIAL_RULES.accept);
   contradict(at, {
     rule: PARTIAL_RULES.accept,
-    allowed: 'a log whose terms never decrease',
+    allowed: 'to have a log whose terms never decrease',
     did: `had entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} after index ${base.index} of term ${base.term ?? 'unknown'}`,
   });
   return KnownLog.unknown;

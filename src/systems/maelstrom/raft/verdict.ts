@@ -39,7 +39,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     isAsked
       ? { ...base, verdict: 'unknown', reason, summary }
       : { ...base, verdict: 'valid', caveat: 'not-judged', summary };
-  const others = `other types: ${[...tally.otherTypes].join(', ')}`;
+  const others = `unrecognized message types: ${[...tally.otherTypes].join(', ')}`;
 
   if (tally.judged === 0) {
     if (!isAsked && workload !== 'lin-kv' && tally.unreadable === 0) return undefined;
@@ -92,10 +92,10 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   if ((lacking.length > 0 && (isAsked || warnings.length === 0)) || unused.length > 0) {
     const what =
       lacking.length > 0
-        ? `No message was read as ${enumerated(lacking)}`
-        : `No message has the mapping's ${enumerated(unused)}`;
+        ? `Assay did not recognize any of the nodes' messages as ${lacking.join(' or ')}`
+        : `Assay found no message with the ${unused.length === 1 ? 'name' : 'names'} that the mapping gives for ${enumerated(unused)}`;
     const isMisnamed = lacking.length === 0 || tally.others + tally.unreadable > 0;
-    const why = `${what}, so little was checked${lacking.length > 0 && tally.others > 0 ? ` (${others})` : ''}.`;
+    const why = `${what}, so it could check only some of Raft's rules${lacking.length > 0 && tally.others > 0 ? ` (${others})` : ''}.`;
     return notJudged(
       say(why, ...warnings, ...(isMisnamed && !isAsked ? [`${HOW}.`] : [])),
       isMisnamed ? 'undecided' : 'thin-evidence',
@@ -105,9 +105,9 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   if (warnings.length > 0)
     return { ...base, facts, verdict: 'valid', caveat: 'warning', summary: say(...warnings), ...firstStepOf(suspect) };
   const rules = Object.keys(facts).filter((fact) => /^(checked |in part: )/.test(fact)).length;
-  const read = isAsked ? '' : ", read as those of Maelstrom's tutorial,";
+  const read = isAsked ? '' : ", decoded with the names from Maelstrom's tutorial,";
   const summary = say(
-    `${count(tally.judged, 'message')}${read} agree with Raft as far as messages show it (${count(rules, 'rule')}).`,
+    `${count(tally.judged, 'message')}${read} agree with Raft (${count(rules, 'rule')} checked, using only the messages).`,
   );
   return { ...base, verdict: 'valid', ...(tally.unreadable + tally.late > 0 && { caveat: 'warning' }), summary };
 }
@@ -153,10 +153,13 @@ function remarksOf({ tally, translator, file, checked }: Evidence): string[] {
   const { shift } = translator.indexes;
   const hasFindings = checked.anomalies.length > 0;
   return [
-    tally.unreadable > 0 && `${count(tally.unreadable, 'message')} could not be read, first ${tally.firstUnreadable}.`,
+    tally.unreadable > 0 &&
+      `${count(tally.unreadable, 'message')} could not be read. The first was ${tally.firstUnreadable}.`,
     tally.late > 0 &&
       `The last ${count(tally.late, 'message')} were not checked: the run has too many terms or entries.`,
-    hasFindings && shift !== 0 && `Indexes are the nodes' own ${shift > 0 ? 'plus' : 'minus'} ${Math.abs(shift)}.`,
+    hasFindings &&
+      shift !== 0 &&
+      `The log indexes shown here are the nodes' own indexes ${shift > 0 ? 'plus' : 'minus'} ${Math.abs(shift)}.`,
     hasFindings &&
       file.endsAt !== undefined &&
       `${file.name} ends at line ${grouped(file.endsAt)}; later messages were still checked.`,

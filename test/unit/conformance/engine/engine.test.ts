@@ -100,14 +100,14 @@ describe('the engine', () => {
       ['c', { name: 'Receive', from: 'b', message }],
     ];
     expect(judge(forged, mapping, { inOrder: true, isComplete: true }).anomalies[0]?.title).toBe(
-      'c received Token (passes 0), through b, from a, which never sent it with this content (its event 1)',
+      'c received Token (passes 0), through b, from a, which never sent it with this content (event 1 of c)',
     );
   });
 
   it('refuses a step whose guard fails, with the names of the trace', () => {
     expect(judge([...ROUND, ['b', { name: 'Pass', to: 0 }]]).anomalies[0]?.story).toEqual([
       'Before event 4 of b, at 0.000 s, it was in the state holds = false, passes = 2.',
-      'Allowed by the specification: not to take Pass in this state.',
+      'According to the specification, b was expected not to take Pass in this state.',
       'What happened: b recorded Pass with to = 0.',
       'Pass (§1): The holder passes the token on.',
       'The guard that failed is Holds: The node has the token.',
@@ -117,7 +117,7 @@ describe('the engine', () => {
   it('refuses a message that no step sent, and allows one to be sent again', () => {
     const send = (passes: number): Step => ['a', { name: 'Send', to: 'b', message: { type: 'Token', passes } }];
     expect(judge([['a', { name: 'Pass', to: 1 }], send(2)]).anomalies[0]?.story[1]).toBe(
-      'Allowed by the specification: to send b Token (passes 1).',
+      'According to the specification, a was expected to send b Token (passes 1).',
     );
     expect(judge([...ROUND, send(1)]).verdict).toBe('valid');
     expect(judge([...ROUND, send(1)], { resends: false }).verdict).toBe('invalid');
@@ -129,7 +129,7 @@ describe('the engine', () => {
       { name: 'Receive', from: 'a', message: { type: 'Token', passes: 1 }, state: { holds: true } },
     ];
     const { story = [] } = judge([...ROUND, again]).anomalies[0] ?? {};
-    expect(story[1]).toBe('Allowed by the specification: to have holds = false.');
+    expect(story[1]).toBe('According to the specification, b was expected to have holds = false.');
     expect(story[4]).toBe('The guard that failed is IsNew: The token is new.');
   });
 

@@ -220,7 +220,7 @@ describe('the steps of ParallelRaft', () => {
     expect(accepted.reason).not.toBe('harness');
     const [anomaly] = judge(illegal).anomalies;
     expect(anomaly?.kind).toBe(kind);
-    expect(anomaly?.title).toContain(`(its event ${illegal.length})`);
+    expect(anomaly?.title).toContain(`(event ${illegal.length} of ${anomaly?.nodes?.[0]})`);
     expect(anomaly?.story[4]?.match(/^The guard that failed is (\w+):/)?.[1]).toBe(guard);
   });
 
@@ -236,7 +236,7 @@ describe('the steps of ParallelRaft', () => {
     const steps = [...FOLLOWER, ...gets(entry(2, 'k', [1])), ...learns(1, 2), execute(2)];
     expect(judge(steps).anomalies[0]?.story).toEqual([
       'Before event 9 of a, at 0.000 s, it was a follower in term 1 with the merged log of term 1 (entries: 1 to 2; committed: 1 to 2; executed: none).',
-      'Allowed by the specification: to execute entry 2 after entry 1, with which it conflicts.',
+      'According to the specification, a was expected to execute entry 2 after entry 1, with which it conflicts.',
       'What happened: a executed entry 2.',
       'ExecuteEntry (§4.2): A node executes a committed entry, perhaps before entries that precede it.',
       'The guard that failed is AfterConflicts: All entries that the entry conflicts with are executed.',

@@ -132,7 +132,7 @@ describe('pbft-steps', () => {
       expect.stringMatching(
         /^Before event \d+ of n2, at \d\.\d{3} s, it was in view 0, stable checkpoint 2, executed up to 3\.$/,
       ),
-      'Allowed by the specification: only a checkpoint of its current state, at sequence number 3.',
+      'According to the specification, n2 was allowed only a checkpoint of its current state, at sequence number 3.',
       'What happened: n2 took checkpoint 4.',
       expect.stringContaining('TakeCheckpoint (§4.3): After every K-th sequence number'),
       'The guard that failed is OfCurrentState: The sequence number is the last one that the replica executed.',

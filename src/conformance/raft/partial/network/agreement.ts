@@ -29,7 +29,7 @@ export function sameCommands(sighting: Sighting, leader: LeaderLog, first: numbe
     report(sighting, {
       rule: isOwn ? LEADER_APPEND_ONLY : PARTIAL_RULES.logMatching,
       evidence: [`${known.node} has sent a command with the digest ${known.value} at ${inWords({ index, term })}.`],
-      allowed: 'only one command at each index and term',
+      allowed: 'to send that same command, because an index and a term identify one entry',
       did: `sent another command at ${inWords({ index, term })}, with the digest ${digest}, as leader of term ${leader.term}`,
     });
     return false;
@@ -59,7 +59,7 @@ export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog):
       evidence: [
         `${maker.leader} created the entries of term ${maker.term}. Its entry at index ${other.index} was of term ${term}.`,
       ],
-      allowed: `up to an entry of term ${maker.term}, the same log as ${maker.leader} had`,
+      allowed: `to have the same log as ${maker.leader} up to index ${entry.index}, because its entry at that index is from term ${maker.term}`,
       did: `led term ${leader.term} with a log that has ${[...new Set([other, entry])].map(inWords).join(' and ')}`,
     });
   }
@@ -73,7 +73,7 @@ export function hasCommittedEntries(sighting: Sighting, leader: LeaderLog): void
     report(sighting, {
       rule: PARTIAL_RULES.leaderCompleteness,
       evidence: lack.evidence,
-      allowed: `only a leader whose log has ${lack.entry}`,
+      allowed: `to lead only with a log that includes ${lack.entry}`,
       did: `led term ${leader.term} without ${lack.entry}, which ${earlier.leader} had committed`,
     });
   }

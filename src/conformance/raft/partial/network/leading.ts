@@ -76,8 +76,11 @@ function reportsEcho(
   report(sighting, {
     rule: PARTIAL_RULES.appendEntries,
     place: "a deposed leader's request",
-    evidence: [`Before that, the leader of term ${later} had reached ${node.id}.`, ...(finding.evidence ?? [])],
-    allowed: `as leader of term ${leader.term}, to send only its log and its commit index of that term`,
+    evidence: [
+      `Before that, a message from the leader of term ${later} had reached ${node.id}.`,
+      ...(finding.evidence ?? []),
+    ],
+    allowed: `to send, in messages of term ${leader.term}, only the log and commit index that it had as leader of that term`,
     did: `${finding.did}, after the leader of term ${later} had reached it`,
   });
   return true;
@@ -108,8 +111,8 @@ function leads(sighting: Sighting, term: number): LeaderLog | undefined {
   report(sighting, {
     rule,
     evidence: [`${leader.leader} sent AppendEntries as leader of term ${term} (line ${leader.line}).`],
-    allowed: `no other leader of term ${term} than ${leader.leader}`,
-    did: `led term ${term}, which ${leader.leader} led too`,
+    allowed: `to accept ${leader.leader} as the only leader of term ${term}`,
+    did: `was leader of term ${term}, but so was ${leader.leader}`,
   });
   wasElected(sighting, term);
   return undefined;
@@ -138,7 +141,7 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
       const finding = {
         rule: isReplaced ? LEADER_APPEND_ONLY : PARTIAL_RULES.appendEntries,
         evidence: [log !== undefined && asked ? asked : shown],
-        allowed: isReplaced ? 'to keep the entries of its log' : 'a log whose terms never decrease',
+        allowed: isReplaced ? 'to keep the entries of its log' : 'to have a log whose terms never decrease',
         did,
       };
       if (!reportsEcho(sighting, leader, finding, hasIt)) report(sighting, finding);
@@ -212,8 +215,8 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
             : `Acknowledgements of index ${index} in term ${leader.term} had reached ${node.id} from ${enumerated(holders) || 'nobody'}.`,
         ],
         allowed: isOld
-          ? `to count copies only of entries of its own term ${leader.term} (Figure 8)`
-          : `a commit index that ${context.quorum} nodes have acknowledged in its term`,
+          ? `to commit by counting replicas only if the entry is from its own term ${leader.term} (Figure 8)`
+          : `to commit only what ${context.quorum} nodes had acknowledged in its term`,
         did: isOld
           ? `${did} by counting copies of an earlier term's entry`
           : `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,

@@ -30,7 +30,7 @@ export function recovers(context: NetworkContext, node: WatchedNode, event: Reco
     context.findings.add(node.partial, event, {
       rule,
       evidence: [evidence, 'Then it restarted.'],
-      allowed: `to start with ${lost}, which was durable`,
+      allowed: `to start with ${lost}, which it had to keep across a restart`,
       did,
     });
   const { promised, holdings } = inherited;
@@ -48,7 +48,7 @@ export function recovers(context: NetworkContext, node: WatchedNode, event: Reco
     report(`the vote for ${vote.candidate}`, `started in term ${term} without that vote`, evidence);
   } else if (lost !== undefined) {
     const evidence = `${describeHolding(node, lost)} No leader has sent it a conflicting entry since.`;
-    report(`the log up to ${inWords(lost.entry)}`, `started with a log to index ${lastIndex}`, evidence);
+    report(`the log up to ${inWords(lost.entry)}`, `started with a log that ends at index ${lastIndex}`, evidence);
   } else return;
   // Report the loss once, and not again for each step that follows from it.
   node.forgetPromises();

@@ -62,7 +62,7 @@ function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evide
   if (node.mayBeNoVoter || node.isUnsureIn(term)) return;
   const step = {
     rule: PARTIAL_RULES.handleRequestVote,
-    allowed: `no vote for another node in term ${term}, because a candidate votes for itself`,
+    allowed: `not to vote for another node in term ${term}, because a candidate votes for itself`,
     did: `campaigned in term ${term}, and also voted for ${other}`,
   };
   // A node with a disk may ask the others while it stores its own vote, and give up if that fails.
@@ -104,7 +104,7 @@ export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestV
   report(sighting, {
     rule: PARTIAL_RULES.handleRequestVote,
     evidence: [describeHolding(node, own), 'No leader has sent it a conflicting entry since.'],
-    allowed: `to keep these entries, and no vote for ${peer}, whose log is less up-to-date`,
+    allowed: `to keep these entries, and not to vote for ${peer}, whose log is less up-to-date`,
     did: `voted in term ${term} for ${peer}, whose log ends at ${inWords(last)}, although it had ${inWords(own.entry)}`,
   });
 }
@@ -130,7 +130,7 @@ function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean
       `${node.id} voted for ${first} in term ${term} (line ${earlier.line}).`,
       ...(restarted ? ['Then it restarted. A vote must be durable before it is sent.'] : []),
     ],
-    allowed: `no second vote in term ${term}`,
+    allowed: `to vote only once in term ${term}`,
     did,
   });
   return false;

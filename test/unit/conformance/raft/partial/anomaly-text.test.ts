@@ -55,47 +55,47 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ['b campaigned in term 3', 'to campaign in term 1', [...heard, campaigns(3)]],
   [
     'b became leader of term 1',
-    'to become leader of term 1 with the votes of a majority; it had received votes from nobody',
+    'to become leader of term 1 only with the votes of a majority; it had received votes from nobody',
     [...heard, campaigns(1), at('b', 'BecomeLeader', { term: 1 })],
   ],
   [
     'a became leader of term 1 by the votes of a, b, c',
-    'to become leader of term 1 with the votes of a majority; it had received votes from b',
+    'to become leader of term 1 only with the votes of a majority; it had received votes from b',
     [...election.slice(0, -1), at('a', 'BecomeLeader', { term: 1, voters: ['a', 'b', 'c'] })],
   ],
   [
-    'a led term 1, which b led too',
-    'no other leader of term 1 than b',
+    'a was leader of term 1, but so was b',
+    'to accept b as the only leader of term 1',
     ['b', 'a'].map((node) => state(node, { role: 'leader', term: 1 })),
   ],
   [
-    'c received a message from b as leader of term 1, which a led too',
-    'no other leader of term 1 than a',
+    'c received a message from b as leader of term 1, but a was also leader of that term',
+    'to accept a as the only leader of term 1',
     [...replicated, receive('c', 'b', 'AppendEntries', { term: 1 })],
   ],
   [
     'b voted for c',
-    'no vote for c, whose log is less up-to-date: it ends at index unknown of term 1, and its own at index 1 of term 2 or later',
+    "not to vote for c, whose log is less up-to-date. The candidate's log ends at an entry of term 1, and the voter's log ends at index 1 of term 2 or later",
     asked({ lastLogTerm: 1 }),
   ],
   [
     'b voted for c',
-    'no vote for c, whose log is less up-to-date: it ends at index 4 of term 1, and its own at index 1 of term 2 or later',
+    "not to vote for c, whose log is less up-to-date. The candidate's log ends at index 4 of term 1, and the voter's log ends at index 1 of term 2 or later",
     asked({ lastLogTerm: 1, lastLogIndex: 4 }),
   ],
   [
     'b had lost its vote',
-    'no second vote in term 0, because it has voted for c',
+    'to keep its vote for c throughout term 0',
     [...roles, at('b', 'Vote', { term: 0, candidate: 'c' }), state('b', { term: 0, votedFor: null })],
   ],
   [
     'b put 1 entry at index 3 of its log',
-    'to append entries of its own term from index 1 on',
+    'to append entries of its own term at the end of its log (next index: 1)',
     [...silent, state('b', { term: 1, role: 'leader' }), at('b', 'Append', { term: 1, from: 3, entries: [{}] })],
   ],
   [
     'b put 1 entry at index 3 of its log',
-    'to append entries of its own term from index at least 1 on',
+    'to append entries of its own term at the end of its log (next index: at least 1)',
     [
       recorded('starts', 'roles', 'appends'),
       at('b', 'InitState', { term: 0 }),
@@ -111,17 +111,17 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ],
   [
     'b put 1 entry at index 3 of its log',
-    'to reject the entries after index 4, which its log lacks',
+    'to reject the entries after index 4, because its log lacks that entry',
     [...recordingLog([1, 1], 2), brings(2, 3, 2, [2]), brings(2, 4, undefined, [2]), puts('b', 3, [2])],
   ],
   [
     'b put 1 entry at index 3 of its log',
-    'to reject the entries after index 3 of term 2, which its log lacks',
+    'to reject the entries after index 3 of term 2, because its log lacks that entry',
     [...recordingLog([1, 1], 2), brings(2, 3, 2, [2]), puts('b', 3, [2])],
   ],
   [
     'b acknowledged its log up to index 1 to a',
-    'no acknowledgement, because no entries came from a',
+    'not to acknowledge anything, because no entries came from a',
     [
       ...recordingLog([1], 1),
       state('b', { term: 1, commitIndex: 0 }),
@@ -141,12 +141,12 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ],
   [
     'b had the commit index 1',
-    'a commit index that a majority acknowledged; index 1 was acknowledged by b',
+    'to commit only what a majority had acknowledged; index 1 was acknowledged by b',
     counting(),
   ],
   [
     'b had the commit index 1',
-    'a commit index that a majority acknowledged; index 1 was acknowledged by nobody',
+    'to commit only what a majority had acknowledged; index 1 was acknowledged by nobody',
     counting('durability'),
   ],
 
@@ -177,24 +177,28 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
     [...replicated, send('b', 'a', 'AppendEntries', { term: 2, prevLogIndex: 0, entries: [{}, {}] })],
   ],
   [
-    'b started in term 0 with a log to index 1',
-    'to start with term 1 and its entry of term 1 at index 1, which was durable',
+    'b started in term 0 with a log that ends at index 1',
+    'to start with term 1 and its entry of term 1 at index 1, which it had made durable',
     [...kept, begins('b', [0], 0)],
   ],
-  ['b started in term 0', 'to start with term 1, which was durable', [...kept, at('b', 'InitState', { term: 0 })]],
   [
-    'b started in term unknown with a log to index 0',
-    'to start with the log up to index 1, which was durable',
+    'b started in term 0',
+    'to start with term 1, which it had made durable',
+    [...kept, at('b', 'InitState', { term: 0 })],
+  ],
+  [
+    'b started in an unknown term with a log that ends at index 0',
+    'to start with the log up to index 1, which it had made durable',
     [...kept, at('b', 'InitState', { snapshotIndex: 0, log: [] })],
   ],
   [
     'b had entries of terms 2, unknown, 1 after index 0 of term 0',
-    'a log whose terms never decrease',
+    'to have a log whose terms never decrease',
     [...silent, begins('b', [2, undefined, 1], 2)],
   ],
   [
     'b had entries of terms 2, 1 after index 3 of term unknown',
-    'a log whose terms never decrease',
+    'to have a log whose terms never decrease',
     [...silent, at('b', 'InitState', { snapshotIndex: 3, log: [{ term: 2 }, { term: 1 }] })],
   ],
 ];
@@ -202,9 +206,11 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
 describe('the text of an anomaly of raftPartial', () => {
   it.each(WORDS)('says what happened and what the specification allows: %s', (did, allowed, lines) => {
     const { anomalies } = judgePartial(lines);
-    expect(anomalies[0]?.title).toMatch(/ \(its event \d+\)$/);
-    expect(anomalies[0]?.title?.replace(/ \(its event \d+\)$/, '')).toBe(did);
-    expect(anomalies[0]?.story[1]).toBe(`Allowed by the specification: ${allowed}.`);
+    expect(anomalies[0]?.title).toMatch(/ \(event \d+ of [abc]\)$/);
+    expect(anomalies[0]?.title?.replace(/ \(event \d+ of [abc]\)$/, '')).toBe(did);
+    expect(anomalies[0]?.story[1]).toBe(
+      `According to the specification, ${did.split(' ')[0]} was expected ${allowed}.`,
+    );
     expect(anomalies[0]?.story[2]).toBe(`What happened: ${did}.`);
   });
 });
@@ -213,5 +219,7 @@ it("says that a leader's committed term is only inferred, because that leader ma
   const commits = (node: string, term: number) => at(node, 'AdvanceCommit', { commitIndex: 1, leader: true, term });
   const leads = state('b', { term: 1, role: 'leader' });
   const { anomalies } = judgePartial([recorded('commits'), leads, commits('b', 1), commits('a', 2)]);
-  expect(JSON.stringify(anomalies)).toContain('or else b, as leader, committed an entry of an earlier term');
+  expect(JSON.stringify(anomalies)).toContain(
+    'b is at fault: as leader, it may have committed an entry of an earlier term',
+  );
 });

@@ -10,7 +10,8 @@ export function expectPair([legal, rule, wrong]: Pair): void {
   expect(brokenRules(found)).toEqual([rule]);
   // A violated rule counts as checked, and the story says what is allowed instead.
   expect(found.facts[`checked ${rule}`]).toBeGreaterThan(0);
-  for (const { story } of found.anomalies) expect(story[1]).toMatch(/^Allowed by the specification: [^.]/);
+  for (const { story } of found.anomalies)
+    expect(story[1]).toMatch(/^According to the specification, \w+ was expected (not )?to \w/);
 }
 
 export const recorded = (...kinds: readonly string[]): TraceLine => ({

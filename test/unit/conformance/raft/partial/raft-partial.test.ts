@@ -253,15 +253,15 @@ describe('raftPartial', () => {
     const { anomalies } = judgePartial([...open, state('b', { term: 1, lastIndex: 3 })]);
     expect(anomalies[0]?.kind).toBe('AcceptAppendEntriesRequest');
     expect(anomalies[0]?.story[0]).toContain('it was in one of 3 states: follower in term 1, no vote, log to index 0');
-    expect(anomalies[0]?.story[1]).toMatch(/a log that ends at index 0, or a log that ends at index/);
+    expect(anomalies[0]?.story[1]).toMatch(/a log that ends at index 0, or to have a log that ends at index/);
   });
 
   it('describes a violation: node, event, line, state before, allowed steps, what happened and the rule', () => {
     const { anomalies, summary } = judgePartial([...replicated, at('b', 'UpdateTerm', { term: 3 })]);
-    expect(summary).toContain('Not steps of Raft (UpdateTerm): b was in term 3 (its event 10).');
+    expect(summary).toContain('Not steps of Raft (UpdateTerm): b was in term 3 (event 10 of b).');
     expect(anomalies[0]?.story).toEqual([
       'Before event 10 of b (trace.ndjson, line 21), it was follower in term 1, vote for a, log to index 1, commit index 0.',
-      'Allowed by the specification: to stay in term 1, because no message showed it term 3.',
+      'According to the specification, b was expected to stay in term 1, because no message showed it term 3.',
       'What happened: b was in term 3.',
       'UpdateTerm (§5.1): A server that sees a later term enters it, as a follower that has not voted.',
     ]);

@@ -82,7 +82,7 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
 const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ...TraceLine[]]>> = {
   'a term that falls': [
     'TermMonotonic',
-    'b was in term 1 (trace.ndjson, line 3), which an unrecorded restart would explain; otherwise the specification allows: no earlier term than 2',
+    'b was in term 1 (trace.ndjson, line 3), which an unrecorded restart would explain; otherwise b was expected to be in term 2 or later',
     ...[follower({}), follower({ term: 1 })],
   ],
   'a commit index that falls twice': [
@@ -209,13 +209,13 @@ describe('raftPartial and restarts', () => {
 
   it('says in its first sentence that a commit index is beyond the log', () => {
     expect(judge([follower({ lastIndex: 3, commitIndex: 4 })]).summary).toContain(
-      '(FollowerCommit): b had the commit index 4, beyond the end of its log at index 3 (its event 1).',
+      '(FollowerCommit): b had the commit index 4, beyond the end of its log at index 3 (event 1 of b).',
     );
   });
 
   it("says in its first sentence that a leader's log shrank", () => {
     expect(judge([leader({ lastIndex: 8 }), leader({ lastIndex: 7 })]).summary).toContain(
-      '(ClientRequest): a had a log that shrank from index 8 to 7 (its event 3).',
+      '(ClientRequest): a had a log that shrank from index 8 to 7 (event 3 of a).',
     );
   });
 

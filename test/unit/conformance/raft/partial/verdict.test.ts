@@ -228,7 +228,7 @@ describe('the verdict of raftPartial', () => {
     });
     // The third line records both the state that the second loaded and the node's current state.
     const lines = [ready('InitState', 0), ready('BecomeFollower', 2), ready('Ready', 2), ready('Ready', 1)];
-    expect(judgePartial(lines).anomalies.map(({ title }) => title)).toEqual(['n1 was in term 1 (its event 3)']);
+    expect(judgePartial(lines).anomalies.map(({ title }) => title)).toEqual(['n1 was in term 1 (event 3 of n1)']);
   });
 
   it('names nodes that are not in the cluster', () => {

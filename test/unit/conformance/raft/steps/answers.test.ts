@@ -31,7 +31,7 @@ const RULE = 'AcceptAppendEntriesRequest';
 async function allowed(lines: readonly Line[], assumed?: Assumed): Promise<string | undefined> {
   const { anomalies } = await judgeSteps([...LEGAL, ...lines], assumed);
   expect(anomalies).toHaveLength(1);
-  return anomalies[0]?.story[1]?.replace('Allowed by the specification: ', '');
+  return anomalies[0]?.story[1]?.replace(/^According to the specification, n\d was (expected|allowed) /, '');
 }
 
 describe('the answers that a node owes', () => {

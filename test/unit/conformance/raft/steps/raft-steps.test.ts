@@ -66,10 +66,10 @@ describe('raftSteps', () => {
 
   it('describes a violation: node, event, state before, allowed steps, what happened, and the rule', async () => {
     const { anomalies, summary } = await judgeSteps([...LEGAL, append('n3', 0, 1, E1)]);
-    expect(summary).toContain('n3 put 1 entry of term 1 at index 1 of its log (its event 2)');
+    expect(summary).toContain('n3 put 1 entry of term 1 at index 1 of its log (event 2 of n3)');
     expect(anomalies[0]?.story).toEqual([
       'Before event 2 of n3, at 0.037 s, it was follower in term 0, no vote, log to index 0 of term 0, commit index 0, applied 0.',
-      'Allowed by the specification: to leave its log unchanged, because the last message brought no new entries that it may accept.',
+      'According to the specification, n3 was expected to leave its log unchanged, because the last message brought no new entries that it may accept.',
       'What happened: n3 put 1 entry of term 1 at index 1 of its log.',
       'AcceptAppendEntriesRequest (§5.3): A server follows the leader of its term. It drops conflicting entries, appends the entries that it lacks, and commits up to the last of them what the leader has committed.',
     ]);

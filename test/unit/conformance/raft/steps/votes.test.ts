@@ -126,7 +126,7 @@ describe('roles', () => {
   /** Title and allowed step of the first violation. */
   const allowed = async (lines: readonly Line[], assumed?: Assumed) => {
     const [first] = (await judgeSteps([...LEGAL, ...lines], assumed)).anomalies;
-    return `${first?.title.replace(/ \(its event \d+\)/, '')}: ${first?.story[1]?.replace('Allowed by the specification: ', '')}`;
+    return `${first?.title.replace(/ \(event \d+ of n\d\)/, '')}: ${first?.story[1]?.replace(/^According to the specification, n\d was (expected|allowed) /, '')}`;
   };
 
   it.each<[does: string, lines: readonly Line[]]>([
@@ -182,14 +182,16 @@ describe('roles', () => {
         story[1],
       ]);
     const allows =
-      'Allowed by the specification: to campaign in term 2 only with the pre-votes of a majority of n1, n2, n3; it had pre-votes from';
-    expect(await told(become.candidate('n2', 2))).toEqual([['n2 campaigned in term 2 (its event 3)', `${allows} n2.`]]);
+      'According to the specification, n2 was expected to campaign in term 2 only with the pre-votes of a majority of n1, n2, n3; it had pre-votes from';
+    expect(await told(become.candidate('n2', 2))).toEqual([
+      ['n2 campaigned in term 2 (event 3 of n2)', `${allows} n2.`],
+    ]);
     const alone = await judgeSteps([init('n2', { term: 1 }), become.candidate('n2', 2)], { preVote: true });
     expect(alone.anomalies.map(({ title, story }) => [title, story[1]])).toEqual([
-      ['n2 campaigned in term 2 (its event 2)', `${allows} nobody.`],
+      ['n2 campaigned in term 2 (event 2 of n2)', `${allows} nobody.`],
     ]);
     const leads = await judgeSteps([...LEGAL, become.preCandidate('n1', 1)], { preVote: true });
-    expect(leads.anomalies.at(-1)?.story[1]).toBe('Allowed by the specification: to stay leader.');
+    expect(leads.anomalies.at(-1)?.story[1]).toBe('According to the specification, n1 was expected to stay leader.');
   });
 
   it('a leader that has stepped down does not act as leader', async () => {

@@ -23,7 +23,7 @@ describe('a broken rule', () => {
       caveat: 'warning',
       anomalies: [],
       summary: `Possible violation of AdvanceCommitIndex: ${step}. No safety property is known to be broken; with --mapping tutorial, any broken rule makes the run invalid.`,
-      facts: { 'warning: AdvanceCommitIndex': expect.stringContaining('Allowed by the specification') },
+      facts: { 'warning: AdvanceCommitIndex': expect.stringContaining('According to the specification') },
     });
     expect(commitsAlone(new Wire({ mapping: {} })).conclude()).toMatchObject({
       verdict: 'invalid',
@@ -128,7 +128,7 @@ describe('a mapping that nobody asked for', () => {
     expect(wire.conclude()).toMatchObject({
       caveat: 'warning',
       summary: expect.stringContaining(
-        '5 messages could not be read, first message 12, request_vote of n2: its term is not a whole number.',
+        '5 messages could not be read. The first was message 12, request_vote of n2: its term is not a whole number.',
       ),
     });
   });
@@ -147,7 +147,7 @@ describe('messages that match nothing', () => {
       verdict: 'valid',
       caveat: 'not-judged',
       summary:
-        "No messages were checked: none matches the names of Maelstrom's Raft tutorial (other types: prepare). If the nodes run Raft, name their messages with --mapping FILE.",
+        "No messages were checked: none matches the names of Maelstrom's Raft tutorial (unrecognized message types: prepare). If the nodes run Raft, name their messages with --mapping FILE.",
     });
     expect(gossip({ workload: 'broadcast' })).toBeUndefined();
   });
@@ -187,17 +187,21 @@ describe("a user's mapping", () => {
 
   it('names types and fields, also nested ones', () => {
     expect(run(text, 0)?.summary).toMatch(/^5 messages agree with Raft/);
-    expect(run(text, 1)?.summary).toMatch(/n0 committed index 2 in term 1.* Indexes are the nodes' own plus 1\.$/);
+    expect(run(text, 1)?.summary).toMatch(
+      /n0 committed index 2 in term 1.* The log indexes shown here are the nodes' own indexes plus 1\.$/,
+    );
   });
 
   it('is no pass if a type or a field is misspelt', () => {
     expect(run(text.replace('"done"', '"dome"'), 1)).toMatchObject({
       verdict: 'unknown',
-      summary: "No message has the mapping's AppendEntries.leaderCommit, so little was checked.",
+      summary:
+        "Assay found no message with the name that the mapping gives for AppendEntries.leaderCommit, so it could check only some of Raft's rules.",
     });
     expect(run(text.replace('"ballot"', '"ballet"'), 0)).toMatchObject({
       verdict: 'unknown',
-      summary: 'No message was read as RequestVoteResponse, so little was checked (other types: ballot).',
+      summary:
+        "Assay did not recognize any of the nodes' messages as RequestVoteResponse, so it could check only some of Raft's rules (unrecognized message types: ballot).",
     });
   });
 

@@ -59,7 +59,7 @@ const PAIRS: readonly Pair[] = [
     [
       ['term', { term: 0 }, 'n1 started in term 0'],
       ['vote', { votedFor: null }, 'n1 started in term 1 without that vote'],
-      ['acknowledged entries', { lastIndex: 1 }, 'n1 started with a log to index 1'],
+      ['acknowledged entries', { lastIndex: 1 }, 'n1 started with a log that ends at index 1'],
     ] as const
   ).map(
     ([what, less, title]): Pair => ({
@@ -74,7 +74,7 @@ const PAIRS: readonly Pair[] = [
   {
     what: 'a start without entries that a leader had synced',
     rule: 'DurableSurvivesRestart',
-    title: 'n0 started with a log to index 2',
+    title: 'n0 started with a log that ends at index 2',
     context: TELLING,
     play(wire, bug) {
       wire.replicated().write('n0', 'c1', { type: 'sync', step: { name: 'Durable', term: 1, lastIndex: bug ? 3 : 2 } });
@@ -84,7 +84,7 @@ const PAIRS: readonly Pair[] = [
   {
     what: 'a start with fewer entries, unless a later leader may have replaced them',
     rule: 'DurableSurvivesRestart',
-    title: 'n1 started with a log to index 2',
+    title: 'n1 started with a log that ends at index 2',
     context: { ...TELLING, nodes: FIVE },
     play(wire, bug) {
       for (const voter of ['n1', 'n3']) wire.agree(wire.ask('n0', voter, 1));
