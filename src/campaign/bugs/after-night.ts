@@ -146,7 +146,8 @@ function notesOf(entry: Entry): string[] {
         : 'Its schedules were not replayed.'),
     isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
     !occurs(entry) && doubts.length > 0 && `A schedule is undecided, because ${enumerated(doubts)}.`,
-    unshrunk > 0 && `The campaign did not shrink ${count(unshrunk, 'failed run')} that looked like this bug.`,
+    unshrunk > 0 &&
+      `The campaign did not shrink ${count(unshrunk, 'other violation')} that looked like this bug (one run can have several violations).`,
     occurs(entry) &&
       bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
       'It is not shrunk yet. The next campaign tries again to shrink it.',

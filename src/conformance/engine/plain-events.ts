@@ -65,7 +65,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     if (parameters[name] === undefined) throw new UnreadableEvent(`the event lacks the parameter ${name}`);
     const value = `${name} is ${JSON.stringify(parameters[name])}`;
     throw new UnreadableEvent(
-      `${value}, but in the specification ${[...types].join(' or ')}${this.hint(name, parameters[name])}`,
+      `${value}, but the specification expects ${[...types].join(' or ')}${this.hint(name, parameters[name])}`,
     );
   }
 
