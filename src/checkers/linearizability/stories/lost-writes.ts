@@ -60,7 +60,9 @@ export function lostWrite(
     read.node !== undefined && nextUpdate?.node === read.node && read.call - firstMissedUs >= FAILOVER_US;
   if (!isBuiltOn && !(endsOlder && (last !== read || !(wasSeen || mayLag)))) return isTakenOver ? 'hidden' : undefined;
   // Writes of 1 and 2 overlap, and reads return 1 and then 2. If 2 was written last, only the first read is wrong.
-  if (newer !== write && (originOf(updates, older, read)?.return ?? -Infinity) >= write.call) return 'hidden';
+  // But a compare-and-set that found the older value cannot have come before the write of that value.
+  const mayBeReplaced = foundBy(write) !== older && (originOf(updates, older, read)?.return ?? -Infinity) >= write.call;
+  if (newer !== write && mayBeReplaced) return 'hidden';
   const isOneReplica = read.node !== write.node && later.every(({ node }) => node === read.node);
   return { write, isCertain: isBuiltOn || (last !== read && !isOneReplica) };
 }

@@ -54,6 +54,17 @@ describe('a read of an older value', () => {
     expect(titleWith([9000, 'n2', 'read', 1])).toMatch(/, and no later operation finds it/);
   });
 
+  it('shows a lost compare-and-set, although it overlaps the write of the value that it found', () => {
+    const { anomalies } = check([
+      [0, 'n1', 'write', 1, 'k1', 10],
+      [2, 'n1', 'cas', [1, 2]],
+      [20, 'n1', 'read', 2],
+      [5000, 'n2', 'read', 1],
+      [9000, 'n2', 'cas', [1, 4]],
+    ]);
+    expect(anomalies[0]).toMatchObject({ kind: 'lost-write' });
+  });
+
   it('shows no lost write if a concurrent write may have replaced the value', () => {
     const after = (secondWriteMs: number) =>
       check([
