@@ -3,7 +3,7 @@ import { judgedRuns, sumByBackend, sumCounts } from '../../results/report/campai
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
-import { STATUS_ALONE } from '../../results/verdict/status-alone.js';
+import { STATUS_ALONE, STATUS_ALONE_MARK } from '../../results/verdict/status-alone.js';
 import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
 import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
@@ -64,7 +64,7 @@ export function statementOf(campaign: CampaignRecord): string {
  */
 export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
   const { runs } = campaign;
-  const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
+  const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE_MARK)).length;
   const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;
   return [
     ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),

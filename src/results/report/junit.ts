@@ -7,7 +7,7 @@ import { nameOf } from '../verdict/failure.js';
 import { leavesOpen } from '../verdict/judge.js';
 import { decisiveVerdict, describeKnown, listedFailures } from '../verdict/known.js';
 import { type Mark, markOf } from '../verdict/marks.js';
-import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
+import { restsOnStatusAlone, STATUS_ALONE, STATUS_ALONE_MARK } from '../verdict/status-alone.js';
 import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
 import { verdictOfBug } from '../verdict/with-bugs.js';
 import { describeAlsoFound } from '../words/describe-also-found.js';
@@ -114,7 +114,7 @@ export function campaignJunit(campaign: CampaignRecord): string {
 
 function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[] {
   const className = `assay.${system}.${run.backend}`;
-  const basis = run.headline.includes(STATUS_ALONE) ? [STATUS_ALONE] : [];
+  const basis = run.headline.includes(STATUS_ALONE_MARK) ? [STATUS_ALONE] : [];
   const caseOf = (name: string, mark: Mark, message: string, story: readonly string[] = []): Case => ({
     name: `${run.title}: ${name}`,
     className,

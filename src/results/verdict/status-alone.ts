@@ -14,8 +14,10 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
   'slow-elections',
 ]);
 
-export const STATUS_ALONE =
-  "This rests on the nodes' status alone: no other evidence shows a violation. Check that the adapter's `status` translates the server's fields correctly.";
+/** Do not reword this text: the headlines of stored campaigns are searched for it. */
+export const STATUS_ALONE_MARK = "This rests on the nodes' status alone";
+
+export const STATUS_ALONE = `${STATUS_ALONE_MARK}: no other evidence shows a violation. Check that the adapter's \`status\` translates the server's fields correctly.`;
 
 /**
  * Whether the run has violations, all of which a wrong `status` function in the adapter would explain. It would not

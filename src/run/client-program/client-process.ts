@@ -117,7 +117,7 @@ export class ClientProcess {
     else if (!waiting) this.takeSecond(id, outcome, line);
     // A library for JSON may leave out 0 and null. Such a read would look like one of a missing key.
     else if (outcome.type === 'ok' && waiting.request.f === 'read' && outcome.value === undefined)
-      this.refuse(line, 'has no `value`, although it answers a read. For a missing key, answer with null');
+      this.refuse(line, 'has no `value`, although it answers a read. A missing key has null');
     else this.complete(waiting, outcome, node);
   }
 
@@ -142,6 +142,7 @@ export class ClientProcess {
     if (said !== gist(outcome)) this.end('contradiction', `answered ${cut(said)}, and then ${cut(line)}`, first.sentUs);
   }
 
+  /** `why` enters the errors of open operations, so rewording it changes the hashes of stored runs. */
   private refuse(line: string, why: string): void {
     this.end('nonsense', `printed ${cut(line)}, which ${why}`);
   }
