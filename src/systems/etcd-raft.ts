@@ -36,7 +36,7 @@ export default defineSystem({
         .default('inline')
         .meta({ drawn: ['inline', 'apart', 'async', 'async'] })
         .describe(
-          'how entries are applied: before Advance, on another goroutine as in etcd, or with AsyncStorageWrites (from 3.6)',
+          'how entries are applied: inline (before Advance), apart (on another goroutine, as in etcd) or async (AsyncStorageWrites, from 3.6)',
         ),
       slowThread: z
         .enum(['apply', 'append'])
@@ -74,7 +74,9 @@ export default defineSystem({
         'MaxInflightBytes (from 3.6): 0 for no limit, or at least the size of one message',
       ),
       maxBytesUncommitted: limit([0, 0, 300, 3000]).describe('MaxUncommittedEntriesSize; 0 is no limit'),
-      maxBytesApplying: limit([0, 1, 200]).describe('MaxCommittedSizePerReady; 0 is the size of a message'),
+      maxBytesApplying: limit([0, 1, 200]).describe(
+        'maximum bytes of committed entries in one Ready (MaxCommittedSizePerReady); 0 uses the size limit of a message',
+      ),
       native: NATIVE_OPTION,
       source: sourceOption('etcd-io/raft, or of etcd 3.4 or 3.5,'),
     })

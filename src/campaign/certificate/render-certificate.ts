@@ -1,12 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { printable } from '../../core/kernel/printable.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
-import {
-  describeEffect,
-  describeUnknownRuns,
-  effectOf,
-  unknownRows,
-} from '../../results/report/campaign/unknown-runs.js';
+import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
 import { renderPage } from '../../results/report/page/shell.js';
 import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/page/verdict-badge.js';
@@ -115,13 +110,11 @@ function rowsOf(certificate: Certificate): Row[] {
   const { totals, tally, coverage, versions, usersPlugins } = certificate;
   const verdicts = `${grouped(totals.valid)} valid, ${grouped(totals.invalid)} invalid, ${grouped(totals.unknown)} unknown`;
   const never = coverage?.never.length ? `; never: ${coverage.never.join(', ')}` : '';
-  // A certificate without `pages` keeps the earlier wording, because its pages are verified by comparing their text.
-  const effect = certificate.pages === undefined ? effectOf : describeEffect;
   const rows: [name: string, value: string | undefined][] = [
     ['Campaign', certificate.campaign],
     ['Started', certificate.startedAt],
     ['Runs', verdicts],
-    ...unknownRows(tally ?? []).map((row): Row => ['Unknown', `${describeUnknownRuns(row)}: ${effect(row)}`]),
+    ...unknownRows(tally ?? []).map((row): Row => ['Unknown', `${describeUnknownRuns(row)}: ${describeEffect(row)}`]),
     [
       'Operations',
       `${grouped(totals.operations)}, of which ${grouped(totals.acknowledged)} were acknowledged, ${grouped(totals.acknowledgedUnderFaults)} under faults`,

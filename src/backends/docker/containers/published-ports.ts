@@ -131,7 +131,7 @@ export async function waitUntilReachable(
       if (isUp && performance.now() - askedMs < ANSWER_MS) failures++;
       if (failures === attempts || performance.now() - beganMs > GIVE_UP_MS) {
         const detail = reply.kind === 'answered' ? `another program answers at port ${address.port}` : reply.error;
-        const state = isUp ? 'runs, but cannot be reached from here' : `does not run within ${GIVE_UP_MS / 1000} s`;
+        const state = isUp ? 'runs, but cannot be reached from here' : `did not start within ${GIVE_UP_MS / 1000} s`;
         throw new AssayError('not-ready', `${what} ${state} (${detail})`, wayOut);
       }
       await wait(isUp ? 300 : 50);

@@ -8,7 +8,9 @@ export function describeWeakerModels(results: readonly WeakerModelResult[]): str
     holding.length > 0
       ? `The history still satisfies: ${holding.join(', ')}.`
       : 'The history is not known to satisfy any weaker consistency model.',
-    ...[...byReason(withVerdict('violated'))].map(([reason, names]) => `It violates ${names.join(', ')}: ${reason}.`),
+    ...[...byReason(withVerdict('violated'))].map(
+      ([reason, names]) => `The history also violates ${names.join(', ')}. Counterexample: ${reason}.`,
+    ),
     ...[...byReason(withVerdict('unknown'))].map(([reason, names]) => `Undecided: ${names.join(', ')}: ${reason}.`),
   ];
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Performs one operation at a time. TODO: keep your library's connection here, and call it. */
 final class Client {
-  /** Returns "fail" only if the operation definitely had no effect. An exception means "unknown". */
+  /** Returns "fail" only if the operation surely had no effect. An exception means "unknown". */
   String perform(Map<String, String> request) throws Exception {
     // Each field is a JSON text. For a cas, Main.parts(value) gives the expected and the new value.
     String value = request.getOrDefault("value", "null");
