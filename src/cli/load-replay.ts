@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../core/kernel/errors.js';
+import { quote } from '../core/kernel/quote.js';
 import { type Examination, readExamination } from '../results/store/examination.js';
 import { type ResultsStore, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
@@ -11,7 +12,7 @@ import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocated } from '../run/record/relocated.js';
-import { quote, replayCommand } from '../run/record/replay-command.js';
+import { replayCommand } from '../run/record/replay-command.js';
 import { flagsOfStoredSystem, givenSystemOptions, hasSystemOptions } from './flags/system-flags.js';
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';

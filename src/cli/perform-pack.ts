@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { count } from '../core/kernel/count.js';
 import { getOrAdd } from '../core/kernel/maps.js';
+import { quote } from '../core/kernel/quote.js';
 import { PARTS } from '../guests/archive/host.js';
 import { isWithin } from '../guests/linux/project.js';
 import { pc } from '../results/report/terminal-colours.js';
@@ -11,7 +12,6 @@ import { packRun } from '../run/archive/pack.js';
 import type { PackedFile } from '../run/archive/write-archive.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { optionsToRepeat } from '../run/record/relocated.js';
-import { quote } from '../run/record/replay-command.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
+import { quote } from '../../core/kernel/quote.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { BugNews } from '../../results/store/bugs.js';
 import { shortCommit } from '../../results/words/describe-bugs.js';
-import { quote } from '../../run/record/replay-command.js';
 import type { SystemOptions } from './given-options.js';
 import { canProve } from './rates.js';
 

@@ -1,4 +1,5 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import { quote } from '../../core/kernel/quote.js';
 import { acceptedFor, BUG_REPLAY, type Bug, symptomsOf } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import {
@@ -10,7 +11,7 @@ import {
 import { CUT_OFF } from '../../results/verdict/cut-off-checks.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { listedFailures } from '../../results/verdict/known.js';
-import { ownFlagName, quote } from '../../run/record/replay-command.js';
+import { ownFlagName } from '../../run/record/replay-command.js';
 import type { CampaignEnvironment } from '../environment.js';
 import type { RunSummary } from '../run-summary.js';
 

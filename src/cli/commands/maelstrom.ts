@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
+import { quote } from '../../core/kernel/quote.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { loadCatalogue } from '../../run/catalogue/catalogue.js';
-import { quote } from '../../run/record/replay-command.js';
 import { EXIT } from '../exit-codes.js';
 import { figureLines } from '../maelstrom/figure-lines.js';
 import { liveLog } from '../maelstrom/live-log.js';

@@ -1,7 +1,7 @@
 import type { Workload } from '../../core/contracts/workload.js';
+import { quote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
-import { quote } from '../../run/record/replay-command.js';
 import { randomSeed } from '../flags/load-flags.js';
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { badValue } from '../flags/typed-flags.js';

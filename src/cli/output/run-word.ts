@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
+import { quote } from '../../core/kernel/quote.js';
 import type { FoundFailure } from '../../results/store/campaign-record.js';
 import { REPORT_FILE } from '../../results/store/results.js';
 import { type Failure, nameOf, sameFailure } from '../../results/verdict/failure.js';
-import { quote } from '../../run/record/replay-command.js';
 import { shortPath } from './print-checks.js';
 
 export function pathWord(path: string): string {

@@ -1,4 +1,5 @@
 import { traitsByName } from '../../core/contracts/traits.js';
+import { quote } from '../../core/kernel/quote.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { RunRecord } from '../store/run-record.js';
 import { withoutFetching } from '../words/stored-command.js';
@@ -10,9 +11,9 @@ export function canDebug({ options, reproduced }: RunRecord): boolean {
 
 /** `assay debug` for a run that has recorded its own folder, as a shrunk run does. */
 export function debugCommand(run: RunRecord): string | undefined {
-  const [, folder, quote] =
+  const [, folder, closingQuote] =
     /^npx --no assay replay (.+)[/\\]schedule\.json('?)$/.exec(withoutFetching(run.replay)) ?? [];
-  return canDebug(run) && folder ? `npx --no assay debug ${folder}${quote}` : undefined;
+  return canDebug(run) && folder ? `npx --no assay debug ${folder}${closingQuote}` : undefined;
 }
 
 /**
@@ -22,11 +23,7 @@ export function debugCommand(run: RunRecord): string | undefined {
 export function runArgument(id: string, { protocol, pathname }: { protocol: string; pathname: string }): string {
   const parts = protocol === 'file:' ? (orUndefined(() => decodeURIComponent(pathname))?.split('/') ?? []) : [];
   const [results, folder] = parts.slice(-3);
-  if (results === 'results' || (folder !== id && folder !== 'latest')) return shellWord(id);
+  if (results === 'results' || (folder !== id && folder !== 'latest')) return quote(id);
   // On Windows, a URL has a slash before the drive letter.
-  return shellWord([...parts.slice(0, -2), id].join('/').replace(/^\/(?=[a-z]:)/i, ''));
-}
-
-export function shellWord(text: string): string {
-  return /^[\w.:/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  return quote([...parts.slice(0, -2), id].join('/').replace(/^\/(?=[a-z]:)/i, ''));
 }

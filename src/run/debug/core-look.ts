@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { quote } from '../../core/kernel/quote.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { requireNewFile, writing } from '../../core/reading/output-file.js';
 import { dumpCore } from '../../guests/linux/inspect/core.js';
 import { type Program, programsOf } from '../../guests/linux/inspect/programs.js';
-import { quote } from '../record/replay-command.js';
 import { inspectedNodes } from './inspected-nodes.js';
 import type { Look } from './look.js';
 

@@ -1,13 +1,14 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Program } from '../../core/contracts/program.js';
 import type { System } from '../../core/contracts/system.js';
+import { quote } from '../../core/kernel/quote.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { programOf } from '../../guests/hosting/programs.js';
 import { isForLinux, otherWayOf } from '../../guests/load.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { flagName, quote } from '../record/replay-command.js';
+import { flagName } from '../record/replay-command.js';
 
 /** Nodes that are not Linux programs, and so have no threads, functions or shell to look at. */
 export interface OtherNodes {

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { quote } from '../../core/kernel/quote.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { FRESH_DEFAULTS, switched } from '../plan/newer-defaults.js';
-import { quote } from './replay-command.js';
 
 /**
  * The options that reproduce the events of a stored run. Before Assay had the check `membership`, runs waited longer

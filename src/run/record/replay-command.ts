@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import type { System } from '../../core/contracts/system.js';
+import { quote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { NEWER_DEFAULTS } from '../plan/newer-defaults.js';
 
@@ -77,9 +78,4 @@ export const OWN_FLAG_PREFIX = 'assay-';
 export function ownFlagName(name: string, system: Pick<System, 'options'> | undefined): string {
   const isTaken = Object.keys(system?.options.shape ?? {}).some((option) => flagName(option) === name);
   return isTaken ? OWN_FLAG_PREFIX + name : name;
-}
-
-/** The text as one word of a command line. */
-export function quote(text: string): string {
-  return /^[\w.:=,@%+/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,5 +1,6 @@
+import { quote } from '../../../core/kernel/quote.js';
 import { formatTime } from '../axis.js';
-import { canDebug, runArgument, shellWord } from '../debug-command.js';
+import { canDebug, runArgument } from '../debug-command.js';
 import { button, commandBox, element } from './dom.js';
 import { LinePane } from './line-pane.js';
 import { logSource, messageSource } from './line-sources.js';
@@ -80,9 +81,7 @@ export class Inspector {
     this.details.replaceChildren(pinned ? hitDetails(pinned) : element('span', { class: 'muted' }, HINT));
     if (canDebug(view.run)) {
       const at = pinned?.debugAt ?? `${(Math.min(momentUs, view.endUs) / 1e6).toFixed(6)}s`;
-      this.command.replaceChildren(
-        commandBox(`npx --no assay debug ${this.run} --at ${shellWord(at)}`, 'Debug command'),
-      );
+      this.command.replaceChildren(commandBox(`npx --no assay debug ${this.run} --at ${quote(at)}`, 'Debug command'));
     }
     this.nodes.replaceChildren(nodeStatus(view, momentUs));
     for (const pane of this.panes) pane.setMoment(momentUs, pinned);

@@ -1,9 +1,9 @@
 import { Timeline } from '../../../core/history/timeline.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
+import { quote } from '../../../core/kernel/quote.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { requireNewFile, writing } from '../../../core/reading/output-file.js';
 import { describeFault } from '../../../results/words/describe-fault.js';
-import { quote } from '../../record/replay-command.js';
 import type { Look } from '../look.js';
 import { Capture } from './capture.js';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { runNodes } from '../../../../src/core/kernel/ids.js';
-import { quote } from '../../../../src/run/record/replay-command.js';
+import { quote } from '../../../../src/core/kernel/quote.js';
 import { wordsOf } from '../../../../src/systems/maelstrom/arguments.js';
 import { neighboursIn, TOPOLOGIES } from '../../../../src/systems/maelstrom/topology.js';
 import { DIALECTS } from '../../../../src/systems/maelstrom/workloads/index.js';
