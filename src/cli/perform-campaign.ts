@@ -6,6 +6,7 @@ import type { CampaignEnvironment } from '../campaign/environment.js';
 import { defaultJobs } from '../campaign/pool/default-jobs.js';
 import { count, grouped } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
+import { plainWords } from '../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import { renderAbridgedStory } from '../results/report/terminal.js';
 import { pc } from '../results/report/terminal-colours.js';
@@ -17,7 +18,6 @@ import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js
 import { byCause } from '../results/verdict/sightings.js';
 import { runsIn } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
-import { plainName } from '../results/words/plain-name.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
 import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
@@ -117,13 +117,13 @@ export async function performCampaign(
       onProgress: (progress, { number, of, title }) =>
         view.update(
           progress,
-          `${search ? `${soFar(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${plainName(title)} · `,
+          `${search ? `${soFar(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${plainWords(title)} · `,
         ),
       onOutlook: view.expect,
       onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
       onFound({ failures, headline, steps }, { number, title }) {
         for (const failure of failures)
-          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${plainName(title)}`, headline, steps);
+          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${plainWords(title)}`, headline, steps);
       },
       onFailure(failure, cause) {
         const sign = cause ? `, perhaps another symptom of ${nameOf(cause)}` : '';
@@ -147,7 +147,7 @@ export async function performCampaign(
         )
           return;
         const details = verdict === 'invalid' ? [`  ${headline}`, pc.dim(reportLine(results, runId))] : [];
-        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${plainName(title)}`, ...details);
+        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${plainWords(title)}`, ...details);
       },
     });
   }).finally(() => summary.stop());

@@ -1,4 +1,5 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { printable } from '../../core/kernel/printable.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
@@ -9,7 +10,6 @@ import { readableTime } from '../../results/report/page/verdict-banner.js';
 import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
-import { plainName } from '../../results/words/plain-name.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
@@ -46,15 +46,15 @@ export function renderCertificateText(certificate: Certificate): string {
 /** A certificate without `pages` keeps the stored names, because its pages are verified by comparing their text. */
 function withPlainNames(certificate: Certificate): Certificate {
   if (certificate.pages === undefined) return certificate;
-  const runs = certificate.runs.map((run) => ({ ...run, title: plainName(run.title) }));
-  return { ...certificate, runs, notTested: certificate.notTested.map(plainName) };
+  const runs = certificate.runs.map((run) => ({ ...run, title: plainWords(run.title) }));
+  return { ...certificate, runs, notTested: certificate.notTested.map(plainWords) };
 }
 
 function caveatLines(caveats: Caveats): string[] {
   const rows = Object.values(caveatRows(caveats)).flat();
   const width = Math.max(...rows.map(({ reason }) => reason.length));
   return rows.map((row) => {
-    const { summary, title, runId = plainName(title) } = row.example;
+    const { summary, title, runId = plainWords(title) } = row.example;
     return `  ${row.reason.padEnd(width)}  ${describeShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
   });
 }

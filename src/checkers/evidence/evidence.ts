@@ -2,8 +2,8 @@ import type { Checker, CheckResult, DoubtReason } from '../../core/contracts/che
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { ENDED_AS_JOB, START_WARNING } from '../../core/history/events.js';
-import { plainEventText } from '../../core/history/plain-event-text.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
@@ -288,7 +288,7 @@ class EvidenceChecker implements Checker {
         this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more confirmation')} failed)` : '';
       const what = first.phase === 'inject' ? 'took effect' : 'was healed';
       doubts.push(
-        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${plainEventText(first.probe.detail)}${others}`,
+        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${plainWords(first.probe.detail)}${others}`,
       );
     }
     if (

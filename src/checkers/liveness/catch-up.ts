@@ -1,8 +1,8 @@
 import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { plainEventText } from '../../core/history/plain-event-text.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Health, leavesOutsiders } from './health.js';
@@ -247,7 +247,7 @@ function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent):
     title: `${node} did not become a member again and made no progress for ${formatDuration(timeUs - sinceUs)}, although no other fault was active`,
     story: [
       `From ${showTime(sinceUs)} on, the leader was asked again and again to add ${node}, whose commit index stayed the same.`,
-      `${showTime(timeUs)}: the last attempt failed: ${plainEventText(probe.detail)}.`,
+      `${showTime(timeUs)}: the last attempt failed: ${plainWords(probe.detail)}.`,
     ],
     operations: [],
     nodes: [node],

@@ -1,8 +1,8 @@
 import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { plainEventText } from '../../core/history/plain-event-text.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { Health } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
@@ -203,9 +203,9 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
     story: [
       `From ${showTime(beganUs)} on, the current leader was asked repeatedly to ${change}.`,
       `From ${showTime(fromUs)} on, ${led}, no other fault was active, and no node was catching up.`,
-      `${showTime(timeUs)}: the change had not finished (${plainEventText(probe.detail)}). The limit is ${formatDuration(overUs - fromUs)}.`,
+      `${showTime(timeUs)}: the change had not finished (${plainWords(probe.detail)}). The limit is ${formatDuration(overUs - fromUs)}.`,
     ],
-    circumstances: { reports: `The last attempt ended at ${showTime(timeUs)} (${plainEventText(probe.detail)}).` },
+    circumstances: { reports: `The last attempt ended at ${showTime(timeUs)} (${plainWords(probe.detail)}).` },
     operations: [],
     nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
     // Date the anomaly at the start of the standstill, so that the report's story ends there: later events cannot

@@ -9,6 +9,7 @@ import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
 import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
@@ -45,7 +46,6 @@ import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
-import { plainName } from '../../results/words/plain-name.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
@@ -150,7 +150,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),
     ...caveatLines(record, place),
-    ...byReason(untested.map(plainName)).map((text) => `Not tested: ${text}`),
+    ...byReason(untested.map(plainWords)).map((text) => `Not tested: ${text}`),
     !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(page) && unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
@@ -323,7 +323,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
     ...causes
       .slice(0, MOST.causes)
       .flatMap(({ name, verdict, runs: alike, shortest }) => [
-        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${plainName(alike[0]?.title ?? '')}`,
+        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${plainWords(alike[0]?.title ?? '')}`,
         `  ${shortest.headline}`,
         shortest.unusual && renderUnusual(shortest.unusual),
         reportLine(place.results, shortest.runId),
@@ -348,7 +348,7 @@ function doubtLines(record: CampaignRecord, place: Place): Line[] {
     if (!reason || !first || isListed || (!showsAll && (reason === 'thin-evidence' || reason === 'probe-failed')))
       return [];
     return [
-      `\n${describeUnknownRuns(row)}, first in ${plainName(first.title)}`,
+      `\n${describeUnknownRuns(row)}, first in ${plainWords(first.title)}`,
       `  ${withoutJson(first.summary)}`,
       ...runIds.slice(0, MOST.failures).map((runId) => reportLine(place.results, runId)),
       first.replay && replayLine({ replay: first.replay, runId: runIds[0] }, place),

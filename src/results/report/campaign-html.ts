@@ -1,4 +1,5 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { REPORT_FILE } from '../store/results.js';
@@ -8,7 +9,6 @@ import { markOf } from '../verdict/marks.js';
 import { runsIn, tallyOf } from '../verdict/tally.js';
 import { byReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
-import { plainName } from '../words/plain-name.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { bugsSection } from './campaign/bugs-section.js';
@@ -90,8 +90,8 @@ function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined
   const noTime = budget?.leftOut ?? [];
   if (leftOut.length + noTime.length === 0) return undefined;
   return html`<section id="left-out"><h2>Not tested</h2>
-${leftOut.length === 0 ? undefined : html`<ul>${byReason(leftOut).map((reason) => html`<li>${plainName(reason)}</li>`)}</ul>`}
-${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${plainName(title)}</li>`)}</ul></details>`}</section>`;
+${leftOut.length === 0 ? undefined : html`<ul>${byReason(leftOut).map((reason) => html`<li>${plainWords(reason)}</li>`)}</ul>`}
+${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${plainWords(title)}</li>`)}</ul></details>`}</section>`;
 }
 
 /** The coverage of all runs together. */
@@ -117,7 +117,7 @@ function runsSection({ runs }: CampaignRecord): Markup | undefined {
   if (runs.length === 0) return undefined;
   const rows = runs.map(
     (run) => html`<tr><td>${runBadges(run)}</td>
-<th scope="row"><a href="${reportOf(run.runId)}">${plainName(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
+<th scope="row"><a href="${reportOf(run.runId)}">${plainWords(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,

@@ -2,10 +2,10 @@ import { describeCommands } from '../../checkers/test-commands/command-counts.js
 import { OWN_WORKLOAD } from '../../checkers/test-commands/own-workload.js';
 import { isClosing } from '../../core/contracts/test-commands.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { ClassicsState, HuntState } from '../store/strategy-states.js';
-import { plainName } from './plain-name.js';
 
 /** Says in a few lines what the verdict of a hunt is worth. Empty for other campaigns, and for hunts of older releases. */
 export function describeHunted({ search, hunt }: CampaignRecord): string[] {
@@ -62,7 +62,7 @@ function describeClassics({ unplayed, impossible, completed }: ClassicsState, wh
     [unplayed.filter((name) => impossible.includes(name)), whyNot],
   ] as const;
   const parts = reasons.flatMap(([names, why]) =>
-    names.length > 0 ? `${names.map(plainName).join(', ')} (${why})` : [],
+    names.length > 0 ? `${names.map(plainWords).join(', ')} (${why})` : [],
   );
   return `Standard fault scenarios that did not run: ${parts.join('; ')}.${completed ? ` All other scenarios ran${when}.` : ''}`;
 }

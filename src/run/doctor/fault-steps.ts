@@ -1,7 +1,7 @@
 import type { Client } from '../../core/contracts/system.js';
 import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
-import { plainEventText } from '../../core/history/plain-event-text.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { allLinks, type Fault } from '../../core/ports/faults.js';
 import { holds, readBack, wrong } from './operation-steps.js';
 import { type Call, describeCall, type Patient } from './patient.js';
@@ -161,7 +161,7 @@ async function updateUnder(
   const probe = [injected.probe, healed].find(({ confirmed }) => !confirmed);
   if (probe)
     return failed(
-      `the fault or its end was not confirmed: ${plainEventText(probe.detail)}`,
+      `the fault or its end was not confirmed: ${plainWords(probe.detail)}`,
       'Check that `status` asks the node.',
     );
   const after = await patient.repeat(() => patient.update());

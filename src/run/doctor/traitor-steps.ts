@@ -1,6 +1,6 @@
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
-import { plainEventText } from '../../core/history/plain-event-text.js';
 import { count, enumerated } from '../../core/kernel/count.js';
+import { plainWords } from '../../core/kernel/plain-words.js';
 import { wrong } from './operation-steps.js';
 import type { Patient } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
@@ -46,7 +46,7 @@ export async function tryTwin(patient: Patient, whyNot: string | undefined): Pro
   await twin.undo();
   if (!twin.probe.confirmed)
     return failed(
-      plainEventText(twin.probe.detail),
+      plainWords(twin.probe.detail),
       'A twin (a second copy of a node) must start with the same `command`, from a copy of the disk.',
     );
   if (update.answer.type !== 'ok')

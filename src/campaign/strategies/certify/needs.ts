@@ -1,4 +1,5 @@
 import { count, enumerated, grouped } from '../../../core/kernel/count.js';
+import { plainWords } from '../../../core/kernel/plain-words.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type {
   CampaignEvidence,
@@ -8,7 +9,6 @@ import type {
   Shard,
 } from '../../../results/store/campaign-record.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
-import { plainName } from '../../../results/words/plain-name.js';
 import { isOfShard } from '../../campaign.js';
 import { ALL_CLASSICS } from '../../drawing/classics.js';
 import { workloadNameOf } from './campaign-step.js';
@@ -85,13 +85,13 @@ export function judgeNeeds(
   const played = episodesPlayed(needs, record.runs);
   if (isMet(lack)) {
     const idle = idleClassics(record);
-    const except = idle.length > 0 ? ` (except ${enumerated(idle.map(plainName))})` : '';
+    const except = idle.length > 0 ? ` (except ${enumerated(idle.map(plainWords))})` : '';
     const each = `each standard fault scenario that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
     return { verdict: 'valid', summary: `The valid runs completed ${count(played, 'episode')}, with ${each}.` };
   }
   const list = (what: string, names: readonly string[]) => (names.length > 0 ? [`${what} (${enumerated(names)})`] : []);
   const missing = [
-    ...list('standard fault scenarios', lack.classics.map(plainName)),
+    ...list('standard fault scenarios', lack.classics.map(plainWords)),
     ...list('enough injections or acknowledged operations for some kinds of fault', lack.kinds),
     ...list('nemeses', lack.nemeses),
     ...list('enough episodes of some workloads', lack.workloads),

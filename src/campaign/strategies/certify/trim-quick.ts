@@ -1,5 +1,5 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
-import { plainName } from '../../../results/words/plain-name.js';
+import { plainWords } from '../../../core/kernel/plain-words.js';
 import { type Catalogue, namesOf, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
@@ -38,7 +38,7 @@ export function trim(
     if (!traitsOf(backend, catalogue).virtualTime) {
       if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(options, place)) return [step];
       leftOut.add(
-        `${plainName(step.paced?.label ?? '')} on ${backend} (to include this run, pass only --backend ${backend})`,
+        `${plainWords(step.paced?.label ?? '')} on ${backend} (to include this run, pass only --backend ${backend})`,
       );
       return [];
     }

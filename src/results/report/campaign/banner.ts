@@ -1,6 +1,7 @@
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import { count, grouped, pluralOf } from '../../../core/kernel/count.js';
 import { withoutJson } from '../../../core/kernel/log-lines.js';
+import { plainWords } from '../../../core/kernel/plain-words.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { BUG_REPLAY } from '../../store/bugs.js';
 import { describeCalibration } from '../../store/calibration.js';
@@ -18,7 +19,6 @@ import { describeHunted } from '../../words/describe-hunted.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { describeBackends } from '../../words/describe-tested.js';
 import { splitHeadline } from '../../words/headline.js';
-import { plainName } from '../../words/plain-name.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
 import { leadParagraphs, readableTime, systemWords } from '../page/verdict-banner.js';
@@ -94,7 +94,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
       ...(first ? [splitHeadline(first.headline).headline] : []),
       `${grouped(invalid)} of ${all} found a violation.`,
       ...(first
-        ? [`The first such run: ${plainName(first.title)}.`, ...describeReproduced(first, first.headline)]
+        ? [`The first such run: ${plainWords(first.title)}.`, ...describeReproduced(first, first.headline)]
         : []),
       describeKnownRuns(campaign),
       campaign.proof && evidence?.summary,
@@ -117,7 +117,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
     const prevent = runsIn(open) === 1 ? 'prevents' : 'prevent';
     const why = sentences(
       `No violation was found, but ${grouped(runsIn(open))} of ${all} ${prevent} a valid verdict: ${describeReasons(open)}.`,
-      `The first such run: ${plainName(first.title)}.`,
+      `The first such run: ${plainWords(first.title)}.`,
       asSentence(withoutJson(first.summary)),
       stopped,
     );

@@ -1,9 +1,9 @@
 import { count, grouped } from '../../../core/kernel/count.js';
+import { plainWords } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord, Count } from '../../store/campaign-record.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
 import { describeAvoided } from '../../words/describe-also-found.js';
-import { plainName } from '../../words/plain-name.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
@@ -30,7 +30,7 @@ function rowOf(row: Count): Markup {
   const links = runIds.slice(0, MAX_LINKS).map((id, index) => html` <a href="${reportOf(id)}">report ${index + 1}</a>`);
   const more = runIds.length > MAX_LINKS ? ` and ${grouped(runIds.length - MAX_LINKS)} more` : '';
   return html`<tr><th scope="row">${describeUnknownRuns(row)}
-${first && html`<div class="checkfacts">${plainName(first.title)}: ${first.summary}</div>`}
+${first && html`<div class="checkfacts">${plainWords(first.title)}: ${first.summary}</div>`}
 ${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
 ${first?.replay && foldedCommand('repeat this run', first.replay)}</th>
 <td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${describeEffect(row)}</td></tr>`;

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../../core/history/events.js';
-import { plainEventText } from '../../../core/history/plain-event-text.js';
 import { type FaultSpan, Timeline } from '../../../core/history/timeline.js';
 import { firstAt } from '../../../core/kernel/binary-search.js';
+import { plainWords } from '../../../core/kernel/plain-words.js';
 import { nodesOf } from '../../../core/ports/faults.js';
 import { asAt } from '../../../core/ports/functions.js';
 import { describeFault } from '../../words/describe-fault.js';
@@ -71,5 +71,5 @@ export class FaultWindows {
 }
 
 function inPlainWords(probe: FaultWindow['inject']): FaultWindow['inject'] {
-  return { ...probe, detail: plainEventText(probe.detail) };
+  return { ...probe, detail: plainWords(probe.detail) };
 }

@@ -1,9 +1,9 @@
 import { describeBreak, isBroken } from '../../../core/history/assertions.js';
 import { describeCrash } from '../../../core/history/crash-words.js';
 import type { Phase, RunEvent } from '../../../core/history/events.js';
-import { plainEventText } from '../../../core/history/plain-event-text.js';
 import { Traitors } from '../../../core/history/traitors.js';
 import { unreachable } from '../../../core/kernel/errors.js';
+import { plainWords } from '../../../core/kernel/plain-words.js';
 import { FaultWindows } from './fault-windows.js';
 import { LoadSummary } from './load-summary.js';
 import type { NodeTracks } from './node-tracks.js';
@@ -65,7 +65,7 @@ export class HistorySummary {
       case 'note':
         this.faults.observe(event);
         this.traitors.observe(event);
-        this.note(event.timeUs, plainEventText(event.text));
+        this.note(event.timeUs, plainWords(event.text));
         return;
       case 'digest':
       case 'trace':

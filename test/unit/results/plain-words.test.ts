@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { plainEventText } from '../../../src/core/history/plain-event-text.js';
+import { plainWords } from '../../../src/core/kernel/plain-words.js';
 import { warningOf } from '../../../src/results/verdict/marks.js';
-import { plainName } from '../../../src/results/words/plain-name.js';
 
 it.each([
   ['varied run 3 (sim)', 'randomized run 3 (sim)'],
@@ -9,10 +8,10 @@ it.each([
   ['set × some classic sequences (docker)', 'set × some standard fault scenarios (docker)'],
   ['calibration × kill (sim)', 'calibration × kill (sim)'],
 ])('the stored name "%s" is shown as "%s"', (stored, shown) => {
-  expect(plainName(stored)).toBe(shown);
+  expect(plainWords(stored)).toBe(shown);
 });
 
 it('recorded texts are shown in plain words, and warnings without the figures of the evidence', () => {
-  expect(plainEventText('no add (the harness gave up after 1.00 s)')).toBe('no add (Assay gave up after 1.00 s)');
+  expect(plainWords('no add (the harness gave up after 1.00 s)')).toBe('no add (Assay gave up after 1.00 s)');
   expect(warningOf('Evidence: 10 acknowledged operations. n1 was slow. So was n2.')).toBe('n1 was slow. So was n2.');
 });
