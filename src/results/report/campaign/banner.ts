@@ -46,10 +46,11 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
     `${formatDuration(campaign.wallMs * 1000)} of real time`,
   ];
   const system = systemWords(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
+  const [opening, ...others] = [bugs && `Bugs: ${describeBugChanges(bugs)}.`, ...narrative(campaign)].filter(Boolean);
   return html`<header class="verdict ${verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
-${leadParagraphs([...(bugs ? [`Bugs: ${describeBugChanges(bugs)}.`] : []), ...narrative(campaign)])}
+${leadParagraphs([opening])}${others.map((text) => html`\n<p class="lead">${text}</p>`)}
 <p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 ${[...describeBackends(campaign), ...describeHunted(campaign)].map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${noun}`, campaign.command)}
@@ -75,7 +76,7 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
   ];
 }
 
-/** The campaign's verdict in a few sentences, which name the first run that decided it. */
+/** The campaign's verdict in a few short paragraphs, which name the first run that decided it. */
 function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const { runs, verdict, finished, evidence, failures = [] } = campaign;
   const tally = tallyOf(campaign);
@@ -92,10 +93,15 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
     return [
       // The rest of a run's headline is told with its failure.
       ...(first ? [splitHeadline(first.headline).headline] : []),
-      `${grouped(invalid)} of ${all} found a violation.`,
-      ...(first
-        ? [`The first such run: ${plainWords(first.title)}.`, ...describeReproduced(first, first.headline)]
-        : []),
+      sentences(
+        `${grouped(invalid)} of ${all} found a violation.`,
+        ...(first
+          ? [
+              `The first run with a violation: ${plainWords(first.title)}.`,
+              ...describeReproduced(first, first.headline),
+            ]
+          : []),
+      ),
       describeKnownRuns(campaign),
       campaign.proof && evidence?.summary,
       stopped,
@@ -115,13 +121,12 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const first = open[0]?.first;
   if (first) {
     const prevent = runsIn(open) === 1 ? 'prevents' : 'prevent';
-    const why = sentences(
+    return [
       `No violation was found, but ${grouped(runsIn(open))} of ${all} ${prevent} a valid verdict: ${describeReasons(open)}.`,
-      `The first such run: ${plainWords(first.title)}.`,
-      asSentence(withoutJson(first.summary)),
+      sentences(`The first inconclusive run: ${plainWords(first.title)}.`, asSentence(withoutJson(first.summary))),
       stopped,
-    );
-    return [evidence ? `${why}\n${evidence.summary}` : why];
+      evidence?.summary,
+    ];
   }
   const isUndecided = finished && campaign.bugs?.news.some((news) => news.verdict === 'unknown');
   if (evidence?.verdict !== 'unknown')
@@ -139,8 +144,8 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   ];
 }
 
-function sentences(...parts: readonly (string | undefined)[]): string {
-  return parts.filter((part) => part !== undefined).join(' ');
+function sentences(...parts: readonly string[]): string {
+  return parts.join(' ');
 }
 
 /**

@@ -173,7 +173,7 @@ describe('the page of a campaign', () => {
     expect(campaignRecordSchema.parse(campaign)).toEqual(campaign);
     const page = renderCampaignHtml(campaign);
     expect(page).toContain('<span>Invalid</span>');
-    expect(page).toContain('1 of 2 runs found a violation. The first such run: register × kill (sim).');
+    expect(page).toContain('1 of 2 runs found a violation. The first run with a violation: register × kill (sim).');
     for (const { runId } of campaign.runs) expect(page).toContain(`href="../${runId}/report.html"`);
     expect(page).toContain('script-src &#39;none&#39;');
   });
@@ -208,7 +208,7 @@ describe('the page of a campaign', () => {
   it('names what a valid campaign did not reach, and says if only that makes a campaign unknown', () => {
     const { href: _, ...campaign } = withReach();
     expect(renderCampaignHtml(campaign)).toContain(
-      'No violation in 1 run.</p>\n<p class="lead">Each run tested enough to count as valid. Never: split vote.',
+      'No violation in 1 run.</p>\n<p class="lead">Each run tested enough to count as valid.</p>\n<p class="lead">Never: split vote.',
     );
     const unknown = renderCampaignHtml({
       ...campaign,
@@ -216,7 +216,7 @@ describe('the page of a campaign', () => {
       evidence: { verdict: 'unknown', summary: 'Never: split vote.', wayOut: 'Try another seed.' },
     });
     expect(unknown).toContain(
-      'No violation in 1 run, but the runs tested too little for a valid verdict.</p>\n<p class="lead">Never: split vote. Try another seed.',
+      'No violation in 1 run, but the runs tested too little for a valid verdict.</p>\n<p class="lead">Never: split vote.</p>\n<p class="lead">Try another seed.',
     );
   });
 

@@ -114,7 +114,7 @@ describe('a certification', () => {
   it('names a varied run without a folder that leaves its verdict open', () => {
     const campaign = certification(unknown(1, 'drawn', 'harness'));
     expect(wordsOf(renderCampaignHtml(campaign))).toContain(
-      '1 of 13 runs prevents a valid verdict: 1 that Assay could not finish. The first such run: the first drawn run. It had harness.',
+      '1 of 13 runs prevents a valid verdict: 1 that Assay could not finish. The first inconclusive run: the first drawn run. It had harness.',
     );
     expect(campaignJunit(campaign)).toContain('name="runs not finished by the harness');
     expect(campaignJunit(campaign)).toMatch(
@@ -191,7 +191,7 @@ describe('a hunt', () => {
     expect([...page.matchAll(/<section id="(\w+)"/g)].map(([, id]) => id)).toEqual(['failures', 'tally']);
     expect(page).toContain('<li>n1 voted twice.</li>');
     for (const id of ['story', 'smallest', 'inconclusive']) expect(page).toContain(`href="../${id}/report.html"`);
-    expect(wordsOf(page)).toContain('4 of 60 runs found a violation. The first such run: run 2.');
+    expect(wordsOf(page)).toContain('4 of 60 runs found a violation. The first run with a violation: run 2.');
     expect(campaignJunit(hunt)).toMatch(
       /<failure [^>]*> {2}n1 voted twice\.&#10;.*replay: npx --no assay replay story</,
     );
