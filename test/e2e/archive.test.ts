@@ -170,7 +170,7 @@ describe('an archive', () => {
     ['leads out of its folder', { unread: { 'machine/link/victim': 1 } }, [link, { name: 'machine/link/victim' }]],
     ['leads out of its folder', { workingFolder: '/link' }, [link]],
     ['is a link', {}, [{ name: 'hard', type: 'link', linkname: victim }]],
-    ['that it states', {}, [{ name: 'one' }, { name: 'two' }]],
+    ['that its manifest declares', {}, [{ name: 'one' }, { name: 'two' }]],
     ['no valid size', {}, [{ name: 'less', type: 'directory', pax: { size: '-9' } } as Headers]],
     ['the limit is 4096.0 MiB', { bytes: 2 ** 33 }, []],
     ['has programs for s390', { architecture: 's390' }, []],

@@ -66,7 +66,7 @@ describe('assay debug', () => {
   });
 
   it.each([
-    ['--at 3', 'Give a time (1.25s), a step'],
+    ['--at 3', 'Pass a time (1.25s), a step'],
     ['--at step:99', 'is beyond the story'],
     ['--at violation:lost-update', 'It has stale-read'],
     ['--at 1s --nth 2', '--nth needs a function or a log line'],

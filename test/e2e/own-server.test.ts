@@ -74,7 +74,7 @@ describe('--bin, for an adapter without such an option', () => {
     const { assay } = project('', "image: 'store'");
     expect(await assay('run', 'store', '--bin', 'good.cjs', '--backend', 'docker')).toMatchObject({
       exitCode: 254,
-      stderr: expect.stringContaining('--bin replaces the `program` of store, but docker does not run it'),
+      stderr: expect.stringContaining('--bin replaces the `program` of store, but docker does not run that program'),
     });
   });
 
@@ -94,7 +94,7 @@ inTurn(it)('the doctor keeps the steps in which a cluster stuck, and `debug` rep
   expect(debugged.stderr).not.toContain('differs');
   expect((await assay('debug', 'latest', '--at', 'log:listening', '--nth', '2')).stdout).toContain('as n1 logs');
   expect((await assay(...command, '--bin', 'good.cjs')).stderr).toContain('This replay differs');
-  expect((await assay(...command, '--at', 'step:1')).stderr).toContain('have no story');
+  expect((await assay(...command, '--at', 'step:1')).stderr).toContain('has no story');
 });
 
 inTurn(it)(
@@ -108,7 +108,7 @@ inTurn(it)(
       const command = commands[at] ?? [];
       expect((await assay(...command)).stdout.split('\n', 1)[0]).toContain(anomaly.title);
       const { length } = anomaly.brief ?? anomaly.story;
-      expect((await assay(...command, '--at', 'step:99')).stderr).toContain(`Give a step from 1 to ${length}.`);
+      expect((await assay(...command, '--at', 'step:99')).stderr).toContain(`Pass a step from 1 to ${length}.`);
     }
   },
 );

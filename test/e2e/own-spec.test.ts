@@ -41,7 +41,7 @@ inTurn(it)('the specification of `assay new spec` is explored, walked through, a
   write('t.ndjson', `{"node":"a","name":"Campaign","term":3}\n{"node":"a","name":"Elected","term":3}\n${send}`);
   const traced = await spec('trace', 't.ndjson', '--spec', FILE, '--nodes', '3');
   expect([traced.exitCode, traced.stdout]).toEqual([1, expect.stringMatching(/t.ndjson, line 2.*HasMajority/s)]);
-  expect(traced.stdout + traced.stderr).toContain('ignored fields of Send: state (t.ndjson, line 3');
+  expect(traced.stdout + traced.stderr).toContain('ignored fields of Send events: state (t.ndjson, line 3');
 });
 
 inTurn(it)('a mistake in the file or its options is named, with exit code 254', async () => {

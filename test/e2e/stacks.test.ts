@@ -39,7 +39,7 @@ inTurn(it.skipIf(isUnsupervised || lacksTool('python3')))('debug shows the line 
   const assay = (...args: string[]) => quickAssay(join(PACKAGE_ROOT, NATIVE_GUESTS), args, { ASSAY_RESULTS: results });
   await assay('run', 'keeper', '--bin', bin, ...'--time-limit 1s --nemesis none --seed 1'.split(' '));
   const { stdout, exitCode } = await assay('debug', 'latest');
-  expect(stdout).toMatch(/n1 logs as it crashes:\n.*keeper\.py", line 3, in apply\n.*IndexError/s);
+  expect(stdout).toMatch(/The log of n1 as it crashed:\n.*keeper\.py", line 3, in apply\n.*IndexError/s);
   expect(exitCode).toBe(0);
 });
 

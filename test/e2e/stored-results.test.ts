@@ -42,7 +42,7 @@ inTurn(it)('a replay says that a stored run had another architecture', async () 
     return `${stderr}${stdout}`;
   };
   const platform = record.facts.platform.replace(` ${HERE.name},`, ` ${ELSEWHERE.name},`);
-  const change = `it ran on ${ELSEWHERE.name}, and this machine is ${HERE.name}`;
+  const change = `the run was recorded on ${ELSEWHERE.name}, and this machine is ${HERE.name}`;
   expect(await replayed({})).not.toContain('architecture');
   expect(await replayed({ platform })).toMatch(
     new RegExp(`The architecture differs: ${change}.*events are the same`, 's'),

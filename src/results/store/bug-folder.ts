@@ -44,9 +44,14 @@ export async function readBugFolder(path: string): Promise<BugFolder> {
     throw new AssayError(
       'bad-argument',
       `--bugs needs a folder, and "${path}" is not a folder`,
-      'For a file, use --known.',
+      'To pass a file of known failures, use --known.',
     );
-  if (isBug(path)) throw new AssayError('bad-argument', `${path} is a single bug`, 'Pass its parent folder to --bugs.');
+  if (isBug(path))
+    throw new AssayError(
+      'bad-argument',
+      `${path} is a single bug, not a folder of bugs`,
+      'Pass its parent folder to --bugs.',
+    );
   return await read(path, existsSync(path) ? namesIn(path) : []);
 }
 

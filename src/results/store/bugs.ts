@@ -5,7 +5,7 @@ import { failureSchema } from './schedule.js';
 
 const natural = z.number().int().nonnegative();
 const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
-const fileName = z.string().regex(/^\w[\w.-]*$/, 'must be the plain name of a file');
+const fileName = z.string().regex(/^\w[\w.-]*$/, 'must be a file name without a folder');
 
 /** In the order in which they are told. */
 export const BUG_STATES = ['new', 'returned', 'open', 'undecided', 'fixed'] as const;
@@ -15,7 +15,7 @@ const momentSchema = z.object({
   at: z.string(),
   commit: z
     .string()
-    .regex(/^[\da-f]{7,64}$/, 'must be the hash of a commit')
+    .regex(/^[\da-f]{7,64}$/, 'must be a commit hash')
     .optional(),
 });
 

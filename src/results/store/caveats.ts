@@ -4,13 +4,15 @@ import { MARK_REASONS } from '../../core/contracts/marks.js';
 const caveatCountSchema = z.object({
   reason: z
     .enum([...MARK_REASONS, 'warning', 'not-judged'])
-    .describe("Why findings do not count, or a check's caveat."),
+    .describe(
+      'Why the findings are not counted as violations. For a check that warned or was skipped: warning or not-judged.',
+    ),
   checker: z.string(),
   message: z
     .string()
     .optional()
     .describe(
-      "The message without numbers, addresses and nodes. Absent for a caveat, and in the row that sums up a reason's remaining messages.",
+      'The message without numbers, addresses and nodes. Absent for warnings and skipped checks, and in the row that sums up the remaining messages.',
     ),
   times: z.number().int().positive(),
   runs: z
@@ -26,7 +28,9 @@ const caveatCountSchema = z.object({
 /** What the verdict of some runs leaves out: marked findings, warnings, and checks that judged nothing. */
 export const caveatsSchema = z.object({
   counts: z.array(caveatCountSchema),
-  checked: z.record(z.string(), z.number().int()).describe('For each check, the number of runs that had it.'),
+  checked: z
+    .record(z.string(), z.number().int())
+    .describe('For each check, the number of runs that included the check.'),
 });
 
 export type Caveats = z.infer<typeof caveatsSchema>;

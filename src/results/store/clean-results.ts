@@ -72,7 +72,7 @@ export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): 
   if (!chosen) {
     throw new AssayError(
       'not-found',
-      `${id} is not a result that Assay wrote under this name`,
+      `Assay wrote no run or campaign named ${id}`,
       'If the folder exists, delete it yourself.',
     );
   }

@@ -24,7 +24,7 @@ export function copyRun(results: string, runId: string, store: ResultsStore): vo
   if (record(from) !== record(to)) {
     throw new AssayError(
       'bad-argument',
-      `${to} is a different run from ${from}`,
+      `${to} already holds a different run than ${from}`,
       'Name an empty folder with --results.',
     );
   }

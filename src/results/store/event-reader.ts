@@ -113,11 +113,7 @@ export async function* eventBatches(
 }
 
 function tooLong(file: string, line: number): AssayError {
-  return new AssayError(
-    'bad-file',
-    `${file}, line ${line} does not end within ${MAX_LINE} bytes`,
-    'Is this a history?',
-  );
+  return new AssayError('bad-file', `${file}, line ${line} is longer than ${MAX_LINE} bytes`, 'Is this a history?');
 }
 
 /** The faults in a history, whose last line may be cut off. */

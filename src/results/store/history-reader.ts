@@ -49,7 +49,7 @@ export async function openHistory(
     throw new AssayError(
       'bad-file',
       `${sources[0]?.name} is empty: it holds no operation`,
-      'The run may have ended before any client began, or its tool failed. Its log says why.',
+      'The run may have ended before any client began, or the test tool may have failed. Check the log of that run.',
     );
   }
   const { format = detectFormat(first.text.head, first.file), ...importing } = options;

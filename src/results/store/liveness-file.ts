@@ -33,7 +33,7 @@ export async function readLivenessEvents(folder: string): Promise<LivenessEvent[
     } catch (error) {
       throw new AssayError(
         'bad-file',
-        `${file}, line ${line} is not an event of a run's last phase: ${messageOf(error)}`,
+        `${file}, line ${line} is not a valid liveness event: ${messageOf(error)}`,
         'Restore the file, or correct that line.',
       );
     }

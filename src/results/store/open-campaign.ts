@@ -54,7 +54,11 @@ export function cannotResume(
   by: string,
 ): AssayError {
   if (!search && !proof && !plan)
-    return new AssayError('unsupported', `${id} does not say which runs it planned`, `Repeat it: ${command}`);
+    return new AssayError(
+      'unsupported',
+      `${id} cannot be resumed: it has no record of its planned runs`,
+      `Repeat it: ${command}`,
+    );
   const other = search ? `${profile} ${system}` : plan ? 'certify' : profile;
   return new AssayError(
     'unsupported',

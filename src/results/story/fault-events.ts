@@ -74,14 +74,17 @@ function wordsFor(fault: Fault): Words {
         return [`${they('has', 'have')} one thread paused`, `${they('resumes', 'resume')} that thread`];
       return [
         `${they('is', 'are')} paused`,
-        `${they('resumes', 'resume')}${fault.requestsFirst ? ", with clients' requests first" : ''}`,
+        `${they('resumes', 'resume')}${fault.requestsFirst ? ', handling client requests first' : ''}`,
       ];
     case 'disk-full':
       return [`${they('runs', 'run')} out of disk space`, `${restart} with free disk space`];
     case 'disk-slow':
-      return [`each sync of ${who} begins to take ${lasting(fault.byMs)} longer`, `syncs of ${who} are fast again`];
+      return [
+        `each disk sync on ${who} begins to take ${lasting(fault.byMs)} longer`,
+        `disk syncs on ${who} are fast again`,
+      ];
     case 'disk-error':
-      return [`a ${fault.call} of ${who} is about to fail with ${fault.error}`, undefined];
+      return [`a ${fault.call} on ${who} is about to fail with ${fault.error}`, undefined];
     case 'slow-apply':
       return [
         `the state machine of ${who} begins to take ${lasting(fault.byMs)} for each call`,
@@ -99,7 +102,7 @@ function wordsFor(fault: Fault): Words {
     case 'clock-rate':
       return [`time on ${who} begins to run ${fault.rate} times as fast`, `time on ${who} runs normally again`];
     case 'transfer-leadership':
-      return [`the leader is asked to hand over to ${who}`, undefined];
+      return [`the leader is asked to transfer leadership to ${who}`, undefined];
     case 'remove-member':
       return memberWords(fault);
     case 'upgrade':
@@ -107,7 +110,7 @@ function wordsFor(fault: Fault): Words {
     case 'late-requests':
       return [
         `${Math.round(100 * fault.probability)} % of clients' requests to ${who} begin to arrive about ${lasting(fault.byMs)} late`,
-        `new requests to ${who} arrive in time again`,
+        `new requests to ${who} arrive on time again`,
       ];
     case 'byzantine': {
       const against = fault.against.length > 0 ? ` against ${named(fault.against)}` : '';
@@ -133,7 +136,7 @@ function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: '
   const who = named(nodes);
   const asked = 'the leader is asked to';
   const disk = wipe ? ', with an empty disk' : '';
-  if (staysAt === 'learner') return [`${asked} make ${who} a learner${disk}`, `${asked} give ${who} a vote again`];
+  if (staysAt === 'learner') return [`${asked} make ${who} a learner${disk}`, `${asked} make ${who} a voter again`];
   if (staysAt === 'joint')
     return [
       `${asked} stay in the joint configuration that removes ${who}`,

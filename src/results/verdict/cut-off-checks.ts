@@ -15,7 +15,7 @@ export interface Ending {
 }
 
 const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
-  violation: 'it had broken a rule',
+  violation: 'a violation had been found',
   standstill: 'its cluster was stuck',
   events: 'it had reached its limit on events',
   time: 'it had reached its limit on real time',
@@ -47,7 +47,7 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): Che
   const undeclared = checkers.filter((checker) => classOf(checker) === undefined).map(({ name }) => name);
   const summary = [
     `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}.`,
-    `${isStuck ? 'Apart from that, it' : 'It'} was checked only for safety.`,
+    `${isStuck ? 'Apart from that, the run' : 'The run'} was checked only for safety.`,
     ...(undeclared.length > 0
       ? [`These checkers were skipped, because they declare no \`class\`: ${enumerated(undeclared)}.`]
       : []),

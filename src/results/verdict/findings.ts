@@ -202,7 +202,7 @@ export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => 
 /** One sentence, from the first line of the error's message. */
 export function describeError({ code, message }: NonNullable<RunRecord['error']>): string {
   const [firstLine = ''] = message.split('\n', 1);
-  return `${isWrongInput({ code }) ? 'It cannot run as given' : 'Assay stopped'}: ${firstLine.replace(/[.\s]+$/, '')}.`;
+  return `${isWrongInput({ code }) ? 'Assay cannot run this configuration' : 'Assay stopped'}: ${firstLine.replace(/[.\s]+$/, '')}.`;
 }
 
 function capital(text: string): string {

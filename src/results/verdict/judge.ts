@@ -30,7 +30,7 @@ export function judge(
   const all = runsIn(tally);
   const valid = runsIn(tally, ({ verdict }) => verdict === 'valid');
   if (valid < leastValid * all) {
-    const summary = `Inconclusive: only ${grouped(valid)} of ${count(all, 'run')} could show that the system is valid, and ${Math.round(100 * leastValid)} % are needed. The others: ${describeReasons(tally)}.`;
+    const summary = `Inconclusive: only ${grouped(valid)} of ${count(all, 'run')} could show that the system is valid, but ${Math.round(100 * leastValid)} % are needed. The others: ${describeReasons(tally)}.`;
     const wayOut = [wayToMoreValid, evidence?.wayOut ?? []].flat().join(' ');
     return {
       verdict: 'unknown',

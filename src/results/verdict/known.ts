@@ -36,9 +36,9 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
   const rest =
     known.runs < all
       ? `Without those runs, the verdict is ${decisiveVerdict(campaign)}.`
-      : 'So no run was left that could show new failures.';
+      : 'No run was left that could show new failures.';
   const unread = known.cutOff
-    ? `${grouped(known.cutOff)} of them ended early, so their final reads may have missed lost data. `
+    ? `${grouped(known.cutOff)} of those runs ended early, so their final reads may have missed lost data. `
     : '';
   return `${grouped(known.runs)} of ${count(all, 'run')} had only known failures. ${unread}${rest}${plan ? ' The certificate is invalid.' : ''}`;
 }
@@ -98,7 +98,11 @@ function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignReco
   if (cause && seen.behind.includes(nameOf(cause))) {
     // A shared trigger may be chance, because audits put a restart before most violations. The user must judge that.
     const isClose = seen.atOnce.includes(nameOf(cause)) || seen.runs >= LEAST_RUNS_TOGETHER;
-    return { ...entry, after: nameOf(cause), ...(isClose && { reason: `It seems to follow from ${nameOf(cause)}.` }) };
+    return {
+      ...entry,
+      after: nameOf(cause),
+      ...(isClose && { reason: `This failure seems to follow from ${nameOf(cause)}.` }),
+    };
   }
   const earlier = sightings.filter((other) => seen.behind.includes(nameOf(other)));
   const [first] = seen.behind;

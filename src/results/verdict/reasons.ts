@@ -55,21 +55,21 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   shutdown: { effect: 'excused', because: 'the run was stopping the nodes' },
   traitor: { effect: 'excused', because: 'the node was a traitor' },
   'node-taken-away': { effect: 'excused', because: "a fault was killing or removing the command's node" },
-  'companion-exit': { effect: 'unproven', because: 'an auxiliary machine may exit without a bug' },
+  'companion-exit': { effect: 'unproven', because: 'the exit of an auxiliary machine is not necessarily a bug' },
   restarted: { effect: 'excused', because: 'the command exited during startup, and has a restart policy' },
   'ended-from-outside': { effect: 'doubted', because: 'the node lacked memory or space, or was killed from outside' },
   'never-ready': { effect: 'doubted', because: 'the node never answered, so its command may be wrong' },
-  'broken-assertion': { effect: 'consequence', because: 'a broken assertion made the program stop' },
+  'broken-assertion': { effect: 'consequence', because: 'a failed assertion made the program stop' },
 
   // Replicas
   'lossy-design': { effect: 'excused', because: 'the adapter says that the system may lose data under these faults' },
   unsynced: { effect: 'excused', because: 'the node had no time to store the data that it lost' },
   unacknowledged: { effect: 'unproven', because: 'the node may never have acknowledged what it lost' },
   'unrepeated-digest': { effect: 'unproven', because: 'an index and its digest may have been read at different times' },
-  'odd-status': { effect: 'unproven', because: "a field of the adapter's status seems to mean something else" },
+  'odd-status': { effect: 'unproven', because: "a field of the adapter's status seems not to mean what Assay expects" },
 
   // Traces and histories
-  unrecorded: { effect: 'unproven', because: 'something that the run did not record could explain it' },
+  unrecorded: { effect: 'unproven', because: 'an unrecorded event could explain the finding' },
   'incomplete-record': { effect: 'doubted', because: 'the history or trace lacks what the check needs' },
   'timer-fault': { effect: 'excused', because: 'a fault had paused the node, or changed its clock or timeouts' },
 
@@ -102,7 +102,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   },
   'real-timers': {
     effect: 'doubted',
-    because: 'the nodes waited for real timers in virtual time',
+    because: 'the nodes used real-time timers, which the simulator does not advance',
     covers: ({ check }, { checks }) =>
       SERVICE_CHECKS.includes(check.checker) && checks.some(({ checker }) => checker === REAL_TIMERS),
   },
@@ -121,7 +121,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   },
   'client-threw': {
     effect: 'doubted',
-    because: "the client's own code kept throwing",
+    because: "the client's own code kept throwing exceptions",
     covers: ({ anomaly }, { clientErrors }) => clientErrors?.behind(anomaly) ?? false,
   },
   known: {

@@ -90,7 +90,8 @@ export function doubtOfListed(run: CampaignRun): Doubt | undefined {
  * Why a varied run is unknown. Records of older versions have no reason, and for too little evidence no doubt at all.
  */
 function doubtOfVaried({ doubt }: VariedRun): Doubt {
-  if (doubt === undefined) return { reason: 'thin-evidence', checker: 'evidence', summary: 'It tested too little.' };
+  if (doubt === undefined)
+    return { reason: 'thin-evidence', checker: 'evidence', summary: 'The run tested too little.' };
   return { ...doubt, reason: doubt.reason ?? (doubt.checker === 'evidence' ? 'node-not-back' : 'undecided') };
 }
 

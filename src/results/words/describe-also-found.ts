@@ -15,11 +15,11 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
   const alsoFound = (failure.alsoFound ?? []).filter((each) => !signs.some((sign) => sameFailure(sign, each)));
   const names = enumerated(alsoFound.map((each) => `${nameOf(each)} (${each.checker})`));
   return [
-    trigger && `It occurred ${count(seen.times, 'time')}, each time with ${trigger}.`,
+    trigger && `This failure occurred ${count(seen.times, 'time')}, each time with ${trigger}.`,
     known?.with &&
       `This failure is listed as known only with ${enumerated(known.with)}, and this occurrence does not meet that condition. If it is the same bug, remove "with" from its entry.`,
     alsoFound.length > 0 &&
-      `Its first run also had ${names}, which may be ${alsoFound.length === 1 ? 'a consequence' : 'consequences'}.`,
+      `The first run with this failure also had ${names}, which may be ${alsoFound.length === 1 ? 'a consequence' : 'consequences'}.`,
   ].filter((sentence) => typeof sentence === 'string');
 }
 

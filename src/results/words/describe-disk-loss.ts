@@ -31,7 +31,7 @@ function whatOf(loss: DiskLoss): string {
   const { bytes, from, to, hasGap } = loss;
   const range = `${grouped(from)} to ${grouped(to - 1)}`;
   const what = bytes === to - from ? `the unsynced bytes ${range}` : `${count(bytes, 'unsynced byte')} from ${range}`;
-  return `${what} of ${file}${hasGap ? ', but not all later ones' : ''}`;
+  return `${what} of ${file}${hasGap ? ', although some later bytes survived' : ''}`;
 }
 
 function whyOf(loss: DiskLoss): string {
@@ -39,7 +39,7 @@ function whyOf(loss: DiskLoss): string {
     if (loss.isCommitted) return 'POSIX allows that, but ext4 and XFS would have stored it';
     return `${loss.ageUs > COMMIT_US.ext4 ? 'XFS and btrfs' : 'ext4, XFS and btrfs'} could undo it`;
   }
-  if (loss.isOnlyPosix) return 'POSIX allows that; ext4 and XFS promise more';
+  if (loss.isOnlyPosix) return 'POSIX allows that; ext4 and XFS give stronger guarantees';
   // Ext4 and btrfs flush a file before it replaces another by rename, and btrfs never overwrites in place.
   return `${loss.hasReplaced ? 'XFS' : loss.hasGap ? 'ext4 and XFS' : 'ext4, XFS and btrfs'} could lose them`;
 }

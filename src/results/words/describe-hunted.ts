@@ -26,7 +26,7 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
     `Tested: ${enumerated(parts)}.`,
     ...(search.spared
       ? [
-          `A fault skipped a node ${count(search.spared, 'time')}, because the run already had the maximum number of faulty nodes.`,
+          `Assay left a node out of a fault ${count(search.spared, 'time')}, because the run already had the maximum number of faulty nodes.`,
         ]
       : []),
     ...(classics ? [describeClassics(classics, whyImpossible(search))] : []),
@@ -58,7 +58,7 @@ function describeClassics({ unplayed, impossible, completed }: ClassicsState, wh
   const when = completed ? ` by run ${completed.run}, after ${formatDuration(usFromMs(completed.wallMs))}` : '';
   if (unplayed.length === 0) return `All standard fault scenarios ran${when}.`;
   const reasons = [
-    [unplayed.filter((name) => !impossible.includes(name)), 'not reached, or without effect'],
+    [unplayed.filter((name) => !impossible.includes(name)), 'the hunt ended first, or the faults had no effect'],
     [unplayed.filter((name) => impossible.includes(name)), whyNot],
   ] as const;
   const parts = reasons.flatMap(([names, why]) =>

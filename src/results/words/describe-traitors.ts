@@ -35,7 +35,7 @@ function describeCopies(node: string, periods: readonly TraitorPeriod[]): string
   const changes = later.filter(({ isRestart }) => !isRestart).length;
   const ends = later.length - changes + lives.filter(({ endsEarly }) => endsEarly).length;
   const changed = changes === 0 ? '' : `${count(changes, 'change')} of sides, `;
-  const ended = ends === 0 ? '' : `it ended by itself ${times(ends)}, `;
+  const ended = ends === 0 ? '' : `the twin ended by itself ${times(ends)}, `;
   const evidence = describeEvidence({
     hits: lives.flatMap(({ hits }) => hits),
     isProbed: lives.every(({ isProbed }) => isProbed),
@@ -67,8 +67,8 @@ function describeTimes(periods: readonly Pick<TraitorPeriod, 'fromUs' | 'toUs'>[
 
 /** What the probes have found out about twins. */
 export function describeEvidence({ hits, isProbed }: Pick<TwinLife, 'hits' | 'isProbed'>): string {
-  if (hits.length > 0) return 'the two said different things to different nodes';
-  return isProbed ? 'the two were not seen to say different things to different nodes' : NO_PROBE;
+  if (hits.length > 0) return 'the two copies said different things to different nodes';
+  return isProbed ? 'the two copies were not seen to say different things to different nodes' : NO_PROBE;
 }
 
 const NO_PROBE = 'the run ended before Assay could confirm the effect';

@@ -9,7 +9,7 @@ const FEW_RUNS = 5;
 const FEW_SIGNS = 3;
 
 /** The count beside a failure's name may be higher: it includes runs that broke another rule first. */
-const FAILING = 'runs that first failed this way';
+const FAILING = 'runs whose first failure was this one';
 
 /** The signs without a doubt: the `most` telling ones, earliest first. */
 export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
@@ -68,10 +68,10 @@ export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { b
 }
 
 export function describeDoubt({ doubt, fault }: UnusualSign): string | undefined {
-  if (doubt === 'calm') return 'It came before any fault.';
+  if (doubt === 'calm') return 'This appeared before any fault was injected.';
   if (doubt === 'fault')
-    return `It may be normal after any ${fault}: the valid runs had too few such faults to rule that out.`;
-  return doubt && 'Other runs failed without it.';
+    return `This may be normal after any ${fault}: the valid runs had too few faults of that kind to rule that out.`;
+  return doubt && 'This did not appear in every failing run.';
 }
 
 /** The drawn options that the failure seems to need, and why. */

@@ -51,16 +51,16 @@ export async function readManifest(file: string): Promise<Manifest> {
   if (format > FORMAT)
     throw new AssayError(
       'bad-file',
-      `${file} has the format ${format}, which this Assay cannot read`,
+      `${file} has the format ${format}, which this version of Assay cannot read`,
       'Upgrade Assay.',
     );
   const { data, error } = manifestSchema.safeParse(fields);
-  if (!data) throw damaged(file, `its ${PARTS.manifest} has a wrong "${error.issues[0]?.path.join('.')}"`);
+  if (!data) throw damaged(file, `its ${PARTS.manifest} has an invalid field "${error.issues[0]?.path.join('.')}"`);
   return data;
 }
 
 export function damaged(file: string, why: unknown): AssayError {
-  const wayOut = 'Download it again, or write a new one with `assay replay RUN --pack FILE`.';
+  const wayOut = 'Download the archive again, or create a new archive with `assay replay RUN --pack FILE`.';
   return new AssayError('bad-file', `${file} is not an intact Assay archive: ${messageOf(why)}`, wayOut);
 }
 

@@ -47,8 +47,8 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
   if ((expected ?? digest) !== digest)
     throw new AssayError(
       'bad-file',
-      `${file} has been replaced since this run was replayed from it`,
-      'Replay that file itself.',
+      `${file} has been replaced: it is no longer the archive that this run came from`,
+      'Pass the archive to `assay replay`, instead of this run.',
     );
   const folder = await unpacked(file, digest, manifest);
   process.env[OPENED_ARCHIVE] = folder;
@@ -97,7 +97,8 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
   const unpacking = unpack(plain, root, ({ name, type, size = 0 }) => {
     if (!Number.isSafeInteger(size) || size < 0) throw new Error(`its entry ${name} has no valid size`);
     if (entries++ > 0) bytes += size;
-    if (bytes > manifest.bytes) throw new Error(`it holds more than the ${showSize(manifest.bytes)} that it states`);
+    if (bytes > manifest.bytes)
+      throw new Error(`it holds more than the ${showSize(manifest.bytes)} that its manifest declares`);
     if (entries > MOST.entries + 1) throw new Error(`it has more than ${MOST.entries} entries`);
     if (/^\/|(^|\/)\.\.(\/|$)/.test(name)) throw new Error(`its entry ${name} leads out of its folder`);
     if (!['file', 'directory', 'symlink'].includes(type ?? '')) throw new Error(`its entry ${name} is a ${type}`);

@@ -53,7 +53,8 @@ export function requirePackable(options: RunOptions, file: string, catalogue: Ca
   }
   if (process.platform === 'win32')
     throw new AssayError('unsupported', `${OPTION} does not work on Windows`, 'Run Assay in WSL.');
-  if (archived('machine')) throw new AssayError('bad-argument', `${OPTION} cannot pack an archive`, 'Copy that file.');
+  if (archived('machine'))
+    throw new AssayError('bad-argument', `${OPTION} cannot pack an archive again`, 'Copy that file.');
   if (file.endsWith('/') || statOf(resolve(file))?.isFile() === false)
     throw new AssayError(
       'bad-argument',

@@ -30,7 +30,7 @@ export async function writeArchive(
     .map(({ part, path, status }) => ({ part, path, bytes: status.size }));
   const bytes = packed.reduce((sum, each) => sum + each.bytes, 0);
   if (bytes > MOST.bytes || all.length >= MOST.entries) {
-    const what = `the run uses ${showSize(bytes)} in ${all.length} files, and an archive holds at most ${showSize(MOST.bytes)} in ${MOST.entries}`;
+    const what = `the run uses ${showSize(bytes)} in ${all.length} files, and an archive holds at most ${showSize(MOST.bytes)} in ${MOST.entries} files`;
     throw new AssayError('unsupported', what, 'Keep the schedule and the build instead of an archive.');
   }
   const unread = all.filter(({ status, isRead }) => status.isFile() && !isRead && status.size > 0);

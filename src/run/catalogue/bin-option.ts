@@ -4,7 +4,11 @@ import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { System } from '../../core/contracts/system.js';
 
 /** The option `bin` that Assay adds. It is hidden from the adapter, which may pass all its options to its server. */
-const BIN = z.string().min(1).optional().describe("another build of the nodes' program: a path, or a command in PATH");
+const BIN = z
+  .string()
+  .min(1)
+  .optional()
+  .describe("the program to run on the nodes instead of the adapter's default: a path, or a command in PATH");
 
 /** Adds the option `bin` if the nodes have a `program`, unless the adapter has an option of that name. */
 export function withBinOption(system: System): System {

@@ -91,7 +91,7 @@ function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string,
 function describeValue({ shape }: OptionsSchema, name: string, value: unknown): string {
   const given = JSON.stringify(value);
   if (!isPlainNumber(value) || !isDuration(shape[name])) return given;
-  return `${given} (${ENDS_IN_MS.test(name) ? 'milliseconds' : `seconds; ${value.trim()}ms would be milliseconds`})`;
+  return `${given} (${ENDS_IN_MS.test(name) ? 'milliseconds' : `seconds; for milliseconds, write ${value.trim()}ms`})`;
 }
 
 function isPlainNumber(value: unknown): value is string {

@@ -206,6 +206,6 @@ function addressOf(system: RunPlan['system'], id: NodeId): string {
   const name = system.programOfClient?.port;
   const port = name === undefined ? clientPort : ports[name];
   if (port !== undefined) return `${host}:${port}`;
-  const wayOut = "Add it to `ports` of the adapter's node, or leave `port` out.";
+  const wayOut = "Add the port to `ports` of the adapter's node, or remove `client.port`.";
   throw new AssayError('plugin', `${id} has no port with the name "${name}", which \`client.port\` names`, wayOut);
 }

@@ -113,7 +113,7 @@ export class ClientFailures {
     ];
     const line = tellingLine(first.output);
     const summary = [
-      `The client program ${enumerated(effects)}. That is not the system's fault.`,
+      `The client program ${enumerated(effects)}. That is not a failure of the system under test.`,
       `At ${showTime(first.timeUs)} it ${first.what}.`,
       ...(line === undefined ? [] : [`It had printed: ${line.replace(/\.$/, '')}.`]),
       WAYS_OUT[first.kind],

@@ -20,7 +20,7 @@ export class CommandLog {
     const isFull = this.characters > MOST_CHARACTERS;
     try {
       this.writer ??= new LineWriter(this.folder.file(FILE), 'buffered');
-      this.writer.write(isFull ? 'The rest is left out: this file is full.' : line);
+      this.writer.write(isFull ? 'The rest is left out: this file has reached its size limit.' : line);
       if (!isFull) return;
     } catch (error) {
       this.onError(error);

@@ -34,5 +34,9 @@ export function requireFitForCommands(
     (nodeClients && '--node-clients') ||
     (schedule?.operations?.length && '"operations" in a schedule');
   if (what)
-    throw new AssayError('bad-argument', `${what} needs clients, and this run has test commands`, 'Leave it out.');
+    throw new AssayError(
+      'bad-argument',
+      `${what} needs clients, but this run uses test commands instead`,
+      'Leave it out.',
+    );
 }

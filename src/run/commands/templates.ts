@@ -54,7 +54,7 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
   const { folder: given = FOLDER, machines = all } = settingsOf(system);
   const stranger = machines.find((machine) => !all.includes(machine));
   if (stranger !== undefined) {
-    const message = `\`testCommands.machines\` of ${system.name} names ${stranger}, which the run does not have`;
+    const message = `\`testCommands.machines\` of ${system.name} names ${stranger}, which is not a machine in this run`;
     throw new AssayError('bad-option', message, `Its machines are ${all.join(', ')}.`);
   }
   const path = typeof given === 'string' ? given : fileURLToPath(given);
@@ -67,7 +67,7 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
   if (found.templates.size > 0 || (mayLack && found.leftOut.length === 0)) return found;
   throw new AssayError(
     'not-found',
-    [`no machine of ${system.name} has a driver in ${folder}`, ...found.leftOut].join('\n'),
+    [`no machine of ${system.name} has a driver command in ${folder}`, ...found.leftOut].join('\n'),
     `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, raise --start-timeout.${settingsOf(system).areOptional ? ` If a container's own command is the workload, let it ${SEND_SET_UP}.` : ''}`,
   );
 }

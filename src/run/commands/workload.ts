@@ -5,7 +5,11 @@ import { TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.
 import { defineWorkload } from '../../core/contracts/workload.js';
 
 const options = z.object({
-  template: z.string().min(1).optional().describe('the template to run; default: the seed picks one'),
+  template: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('the template (a folder of test commands) to run; default: chosen at random'),
   calm: durationMs(1000).describe('how long the driver commands run before the first fault'),
   timeout: durationMs(120_000).describe('how long a command may take while no fault is active'),
 });
@@ -15,7 +19,7 @@ export type CommandOptions = z.output<typeof options>;
 /** The workload of every system that has test commands. It has no clients, so the run chooses the commands itself. */
 export const testCommands = defineWorkload({
   name: TEST_COMMANDS,
-  description: "Runs the system's own test commands. Each must exit with 0.",
+  description: "Runs the system's own test commands. Each command must exit with code 0.",
   options,
   needs: [TEST_COMMAND],
   create: () => ({ next: () => ({ f: TEST_COMMAND }), finalReads: () => [], checkers: () => [exitCodes()] }),

@@ -58,7 +58,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const bare = members.find(({ image }) => image === undefined);
   if (bare) {
     const wayOut = 'Give the service an `image`, or a `build` with a Dockerfile on this machine.';
-    throw new AssayError('bad-file', `the service ${bare.service} has no image that Assay can get`, wayOut);
+    throw new AssayError('bad-file', `the service ${bare.service} has no image that Assay can pull or build`, wayOut);
   }
   const parts = partsOf(all, project);
   const lasting = [...parts].flatMap(([{ service, image }, part]) => (image && SERVERS.includes(part) ? service : []));
@@ -98,7 +98,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
 
 /** Why a container cannot be a companion. */
 function hindranceOf({ service, image, hostNames }: Member): string | undefined {
-  if (image === undefined) return `the service ${service}: it has no image that Assay can get`;
+  if (image === undefined) return `the service ${service}: it has no image that Assay can pull or build`;
   const id = hostNames.find((name) => /^n\d+$/.test(name));
   return id && `the service ${service}: only a node may have the name ${id}. Add it to --services, or rename it`;
 }

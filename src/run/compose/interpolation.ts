@@ -57,7 +57,7 @@ function evaluate(expression: string, variables: Variables, place: string): stri
   if (operator === '-') return interpolate(word, variables, place);
   if (operator === '?') {
     const reason = word === '' ? '' : `: ${interpolate(word, variables, place)}`;
-    const wayOut = 'Set it in your shell, or in the file .env beside the compose file.';
+    const wayOut = 'Set the variable in your shell, or in the file .env beside the compose file.';
     throw new AssayError('bad-file', `${place} needs the variable ${name}${reason}`, wayOut);
   }
   variables.onUnset(name);

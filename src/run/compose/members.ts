@@ -65,7 +65,7 @@ export function membersOf(name: string, project: Project): Member[] {
       ...mounts.leftOut,
       ...leftOutOf(service),
       ...addresses.leftOut,
-      ...redirections.map((variable) => `${variable}: Assay sets it, to read the assertions`),
+      ...redirections.map((variable) => `${variable}: Assay sets this variable itself, to collect assertions`),
     ],
     lacks: [
       ...mounts.lacks,
@@ -166,8 +166,10 @@ function leftOutOf(service: Service): string[] {
   return [
     ...ignoredOfService(service),
     ...(restart.includes(':') ? ['the retry limit in restart'] : []),
-    ...(isRemote(build?.context ?? '') ? [`the build from ${build?.context}: clone it, and name the folder`] : []),
-    ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one'] : []),
+    ...(isRemote(build?.context ?? '')
+      ? [`the build from ${build?.context}: clone the repository, and use its folder as the build context`]
+      : []),
+    ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one network'] : []),
     ...(dropped === undefined
       ? []
       : [`"${dropped.replace(/\s+/g, ' ')}" of the command: Compose drops it too, because no shell runs`]),
@@ -201,7 +203,10 @@ function addressesOf({ networks = {} }: Service, project: Project): Pick<Member,
   const lines = (some: readonly string[]): string[] =>
     some
       .filter((each) => each !== address)
-      .map((each) => `the address ${each}, which ${whyNot(each) ?? 'is a second one'}: use a host name instead`);
+      .map(
+        (each) =>
+          `the address ${each}, which ${whyNot(each) ?? 'is a second address of this service'}: use a host name instead`,
+      );
   return { address, lacks: lines(used), leftOut: lines(all.filter((each) => !used.includes(each))) };
 }
 

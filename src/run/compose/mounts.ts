@@ -75,7 +75,9 @@ export function mountsOf(service: Service, project: Project): Mounts {
         if (hasContent) leftOut.push(`the content of ${shownPath(source, project)}: ${target} starts empty`);
       } else if (hasContent || seen.length === 0) copy(source, target);
       if (hasContent && !seen.includes(source) && !TEST_COMMANDS.test(target) && isSharedForWriting(source, project))
-        leftOut.push(`sharing of writes to ${shownPath(source, project)} between services: each gets a copy`);
+        leftOut.push(
+          `sharing of writes to ${shownPath(source, project)} between services: each service gets its own copy`,
+        );
     }
   }
   for (const [kind, folder] of [
@@ -88,7 +90,7 @@ export function mountsOf(service: Service, project: Project): Mounts {
       if (file !== undefined) copy(file, place);
       else if (content !== undefined) files[place] = { text: content, mode };
       else lacks.push(`${kind}.${source}: it has no file or content, or its variable has no value`);
-      if (uid ?? gid) leftOut.push(`the owner of ${place}: it belongs to the server's user`);
+      if (uid ?? gid) leftOut.push(`the owner of ${place}: the file will belong to the server's user`);
     }
   }
   return { files, volumes, leftOut, lacks };

@@ -61,6 +61,6 @@ function filesIn(folder: string, variables: Variables): string[] {
   throw new AssayError(
     'bad-file',
     `the folder ${folder} has none of ${USUAL_NAMES.join(', ')}`,
-    'Name the file itself.',
+    'Pass the path of the compose file.',
   );
 }

@@ -75,7 +75,7 @@ export function tie(
       ...(machine.mayBeJob && { mayBeJob: machine.mayBeJob }),
       ...startOf(service),
     };
-    const unshared = `sharing of ${shownPath(data?.source ?? '', project)} between nodes: each has a disk of its own`;
+    const unshared = `sharing of ${shownPath(data?.source ?? '', project)} between nodes: each node has its own disk`;
     const unchecked = all.filter(
       (other) => !healthCheckOf(other, project) && conditionOf(machine, other.service, project) === 'healthy',
     );
@@ -85,7 +85,7 @@ export function tie(
       lacks: [...machine.lacks, ...(isOwnData && sharers.length > 0 ? [unshared] : [])],
       leftOut: [
         ...machine.leftOut,
-        ...unchecked.map(({ service }) => `waiting until ${service} is healthy: its check is turned off`),
+        ...unchecked.map(({ service }) => `waiting until ${service} is healthy: its health check is turned off`),
         ...(ties.restart
           ? [
               `restart after a successful start: ${isNode ? 'a server that exits later counts as crashed' : 'a command that exits later is not restarted'}`,

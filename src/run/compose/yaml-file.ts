@@ -75,7 +75,12 @@ function readDocument(
   try {
     content = document.toJS({ maxAliasCount: MOST_ALIASES });
   } catch (cause) {
-    throw new AssayError('bad-file', `${path}: ${messageOf(cause)}`, 'Correct its anchors and aliases.', { cause });
+    throw new AssayError(
+      'bad-file',
+      `${path}: ${messageOf(cause)}`,
+      'Correct the YAML anchors and aliases in the file.',
+      { cause },
+    );
   }
   return {
     content,
@@ -86,7 +91,7 @@ function readDocument(
       const { path: below = [], message } = result.error.issues[0] ?? {};
       const at = [...keys, ...below];
       const what = `${placeAt(at)}: ${at.join('.') || 'the file'}: ${message}`;
-      throw new AssayError('bad-file', what, 'Correct it. `docker compose config` checks the whole file.');
+      throw new AssayError('bad-file', what, 'Correct the YAML. `docker compose config` checks the whole file.');
     },
   };
 }

@@ -12,7 +12,7 @@ export function describeComparison(
   why: string,
 ): string {
   if (error) return `The replay ended with an error: ${error.message}`;
-  if (verdict === undefined) return 'The replay has come to its end.';
+  if (verdict === undefined) return 'The replay has finished.';
   const outcome = `Its verdict is ${verdict}.`;
   if (stored === undefined) return `No stored run has events to compare with this replay. ${outcome}`;
   if (streamHash === stored) return 'The replay had the same hash as the run: their events are identical.';

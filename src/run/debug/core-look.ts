@@ -22,7 +22,7 @@ export function coreLook(folder: string, only: string | undefined, print: (line:
           for (const file of [path, `${path}.exe`]) requireNewFile('--core', file);
           const { gdb, delve } = writing('--core', path, () => dumpCore(program, path));
           const megabytes = Math.ceil((statSync(path).blocks * 512) / 1e6);
-          print(`${node}: ${path} has ${nameOf(program)} (${megabytes} MB). Open it with:`);
+          print(`${node}: ${path} is a core dump of ${nameOf(program)} (${megabytes} MB). Open it with:`);
           if (delve?.hasInformation) print(`    dlv ${delve.args.map(quote).join(' ')}`);
           else if (delve) hints.add(lacksInformation(program));
           print(`    gdb ${gdb.map(quote).join(' ')}`);

@@ -43,7 +43,7 @@ export function execLook(id: string, words: readonly string[], terminal: Termina
     throw new AssayError(
       'unsupported',
       `--exec needs a Linux program, and ${id} does not run one`,
-      "--files DIR writes any node's files.",
+      "To read the node's files instead, use --files DIR.",
     );
   };
   return {

@@ -164,7 +164,7 @@ export class GdbLook implements Look {
     if (downUs === undefined)
       return new AssayError('bad-argument', `${id} has not started at that moment`, 'Pass a later time to --at.');
     const before = `To inspect the node just before it went down: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
-    const wayOut = `${before} Its next process starts ${RESTART_US / 1000} ms after a restart begins.`;
+    const wayOut = `${before} The node's new process starts ${RESTART_US / 1000} ms after a restart begins.`;
     return new AssayError('bad-argument', `${id} has been down since ${showTime(downUs)}`, wayOut);
   }
 }

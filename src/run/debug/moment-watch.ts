@@ -147,7 +147,7 @@ export class MomentWatch {
     const what = kind === 'function' ? `enters \`${text}\`` : `logs a line with "${text}"`;
     if (times > 0) {
       const message = `--nth ${nth} is too high: ${node ?? 'a node'} ${what} ${count(times, 'time')}, and ${ends}`;
-      return new AssayError('bad-argument', message, `The last is --nth ${times}, at ${showTime(lastUs)}.`);
+      return new AssayError('bad-argument', message, `The last occurrence is --nth ${times}, at ${showTime(lastUs)}.`);
     }
     const hint =
       kind === 'function'
@@ -157,7 +157,7 @@ export class MomentWatch {
   }
 }
 
-const OTHER_MOMENTS = 'Give a time or a step of the story: --at 1.25s, --at step:3.';
+const OTHER_MOMENTS = 'Pass a time or a step of the story: --at 1.25s, --at step:3.';
 
 function seesNoFunctions(): AssayError {
   return new AssayError(

@@ -40,7 +40,7 @@ export interface Outcome {
   readonly stories?: readonly ToldStory[];
 }
 
-const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME, log:TEXT or violation:NAME.';
+const FORMS = 'Pass a time (1.25s), a step of the story (step:3), function:NAME, log:TEXT or violation:NAME.';
 
 /**
  * The moment that `--at`, `--node` and `--nth` name.
@@ -59,7 +59,7 @@ export function parseMoment({
   const [, kind, text = ''] = /^(step|function|log|violation):(.+)$/s.exec(at ?? '') ?? [];
   if (kind === 'function' || kind === 'log') {
     if (node === undefined || !isTwin(node)) return { kind, text, node, nth: nth ?? 1 };
-    const wayOut = `The report has the times of the lines in nodes/${node}.log. Give one of them: --at 1.25s.`;
+    const wayOut = `The report has the times of the lines in nodes/${node}.log. Pass one of those times: --at 1.25s.`;
     throw new AssayError('unsupported', `--at ${kind}: does not watch twins, such as ${node}`, wayOut);
   }
   if (nth !== undefined) {
@@ -92,7 +92,7 @@ export function momentWithoutRun(asked: Moment | OfOutcome): Moment {
   if (asked.kind === 'failure' && asked.name === undefined)
     return { kind: 'end', why: 'where the doctor has stopped', nodes: [] };
   const wayOut = 'Leave out --at, or give a time (1.25s), function:NAME or log:TEXT.';
-  throw new AssayError('bad-argument', "the doctor's steps have no story and no violation", wayOut);
+  throw new AssayError('bad-argument', 'a run of `assay doctor` has no story and no violation to stop at', wayOut);
 }
 
 function findingNamed({ checks }: RunRecord, name: string): Finding {
@@ -124,7 +124,7 @@ function failureOf({ record, crashes }: Outcome, finding = mainFindingOf(record)
   if (crash) return atCrash(crash, crashes, `at the crash: ${title}`);
   return Number.isFinite(timeUs)
     ? { kind: 'time', timeUs, why: `at the violation: ${title}`, nodes }
-    : { kind: 'end', why: `at the end of the run, where the violation shows: ${title}`, nodes, hasError };
+    : { kind: 'end', why: `at the end of the run, where the violation is detected: ${title}`, nodes, hasError };
 }
 
 function atCrash(crash: CrashEvent, all: readonly CrashEvent[], why: string): Moment {
@@ -141,7 +141,7 @@ function stepOf(outcome: Outcome, step: number, wanted: Finding | undefined): Mo
   const { steps, finding } = story;
   if (step > steps.length) {
     const message = `--at step:${step} is beyond the story, which has ${count(steps.length, 'step')}`;
-    throw new AssayError('bad-argument', message, `Give a step from 1 to ${steps.length}.`);
+    throw new AssayError('bad-argument', message, `Pass a step from 1 to ${steps.length}.`);
   }
   const provenUs = provenAtUs(finding.anomaly);
   const { timeUs, text } = parseStep(steps[step - 1] as string, provenUs);

@@ -18,7 +18,7 @@ export interface OtherNodes {
   readonly wayOut: string;
 }
 
-const INSPECT = "--inspect stops for Node's inspector, where you can set breakpoints.";
+const INSPECT = "Use --inspect to open Node's inspector, where you can set breakpoints.";
 
 interface Debugged {
   /** As the user has named it. */
@@ -68,7 +68,7 @@ function withFlag(flag: string, { run, flags, options }: Debugged): string {
     ? `Try ${replay(run)}.`
     : `The same seed then gives different events, so try \`assay shrink ${quote(run)}\` and ${replay('latest')}.`;
   return [
-    `With ${flag} they are Linux programs, but their timing differs.`,
+    `With ${flag} the nodes run as Linux programs, but their timing differs.`,
     steps,
     `If the failure comes back, debug that new run. If not, hunt again with ${flag}.`,
   ].join('\n');

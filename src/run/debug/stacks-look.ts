@@ -37,5 +37,5 @@ function lastWordsOf({ crash }: Stop, replay: Replay): string[] {
   if (!crash || crash.log.length === 0) return [];
   const native = linuxProcessOf(replay.node(crash.node, '--node'));
   if (native && programsOf(new Inspector(native)).every(({ language }) => language === undefined)) return [];
-  return ['', `${crash.node} logs as it crashes:`, ...crash.log.map((line) => `    ${line}`)];
+  return ['', `The log of ${crash.node} as it crashed:`, ...crash.log.map((line) => `    ${line}`)];
 }

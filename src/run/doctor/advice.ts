@@ -15,6 +15,6 @@ export const FOR_PROGRAM: Advice = {
   missingKey: 'Answer with "type":"ok" and "value":null for a missing key.',
   mismatch: 'Answer with "type":"fail" and "error":"cas-mismatch"',
   unknown: 'Answer with "type":"unknown" after this error.',
-  refusal: 'try the next of `nodes`, and answer with "type":"fail" after the last.',
+  refusal: 'try the next node in `nodes`. If every node refuses, answer with "type":"fail".',
   home: "the request's `node`",
 };

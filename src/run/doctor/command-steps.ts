@@ -53,7 +53,10 @@ export async function tryCommands(
   );
   if (hasFailed('set-up', survey)) return;
   const names = Object.keys(survey.counts.commands ?? {});
-  report({ name: 'set-up', ...ok(`it is complete, and the machines have ${count(names.length, 'test command')}`) });
+  report({
+    name: 'set-up',
+    ...ok(`the set-up is complete, and the machines have ${count(names.length, 'test command')}`),
+  });
   if (names.length === 0) {
     const said = survey.checks.find(({ checker }) => checker === 'evidence')?.summary ?? '';
     report({

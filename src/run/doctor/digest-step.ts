@@ -19,7 +19,7 @@ export async function tryDigests(patient: Patient): Promise<Finding | undefined>
   if (!plan.system.stateDigest && !judge.hasDigests()) {
     const isMeant = statuses.some(({ status }) => 'digest' in status || 'digest' in Object(status.applied));
     return isMeant
-      ? warning('`status` has a digest that is not compared', `Return \`applied\` as ${SHAPE}.`)
+      ? warning('`status` returns a digest in a form that Assay cannot compare', `Return \`applied\` as ${SHAPE}.`)
       : undefined;
   }
   const answers: DigestEvent[] = [];
@@ -38,23 +38,25 @@ export async function tryDigests(patient: Patient): Promise<Finding | undefined>
   if (difference || suspect) {
     const wayOut =
       'Read index and digest at one instant. Hash only replicated state, in a fixed order. If the digest depends on anything else, put that in `scope`.';
-    return failed(difference?.title ?? 'a node gave different digests for one index', wayOut);
+    return failed(difference?.title ?? 'a node reported different digests for the same index', wayOut);
   }
   const given = answers.flatMap(({ applied }) => digestsIn(applied));
   if (given.length === 0) {
     const own = await plan.system.stateDigest?.(cluster.requests, nodes[0] ?? '', undefined, cluster.address);
     const hasNoneYet = Array.isArray(own) && own.length === 0;
     return hasNoneYet
-      ? skipped('no node has noted a digest yet')
-      : warning('no node gave a digest', `Return ${SHAPE}.`);
+      ? skipped('no node has recorded a digest yet')
+      : warning('no node reported a digest', `Return ${SHAPE}.`);
   }
   if (nodes.length > 1 && !facts.digestsCompared)
     return warning(
-      'no two nodes gave the same index and scope',
+      'no two nodes reported the same index and scope',
       'Count the applied entries in the same way on all nodes.',
     );
   const differ = (field: 'index' | 'digest') => new Set(given.map((each) => each[field])).size > 1;
   if (differ('index') && !differ('digest'))
     return warning('an update changed the index, but not the digest', 'Hash the state that the updates change.');
-  return ok(nodes.length > 1 ? 'equal indexes have equal digests' : 'the node gives a digest of its state');
+  return ok(
+    nodes.length > 1 ? 'nodes at the same index report the same digest' : 'the node reports a digest of its state',
+  );
 }

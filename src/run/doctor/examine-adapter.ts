@@ -242,7 +242,7 @@ async function tryStart({ cluster, plan }: Patient): Promise<Finding> {
     const statuses = new Map(await Promise.all(nodes.map(async (node) => [node, await cluster.status(node)] as const)));
     if ([...statuses.values()].some((status) => typeof status?.up !== 'boolean'))
       return failed(
-        '`status` returns no `up`',
+        '`status` returns no `up` field that is true or false',
         'Return `{ up: true }` or `{ up: false }`, with `role` and `leader` if you can.',
       );
     const areUp = [...statuses.values()].every(({ up }) => up);

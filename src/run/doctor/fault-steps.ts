@@ -8,7 +8,7 @@ import { type Call, describeCall, type Patient } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 const OUTCOMES = { ok: 'ok', fail: 'definitely not executed', info: 'unknown' } as const;
-const NOT_SERVING = 'The cluster was stuck after the fault: it did not serve again within the time of --recovery.';
+const NOT_SERVING = 'The cluster was stuck after the fault: it did not serve again within the --recovery time limit.';
 const ASK_THE_NODE =
   'If a request has `node`, ask that node. Otherwise the data-loss check cannot see what a single node has lost.';
 
@@ -70,7 +70,7 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
   if (meanwhile.breach) return wrong(meanwhile, '');
   if (up)
     return failed(
-      `\`status\` says that ${node} is up, but it was killed`,
+      `\`status\` says that ${node} is up, but the node was killed`,
       'Return `{ up: false }` when the node does not answer.',
     );
   const wayOut =
@@ -102,7 +102,7 @@ async function restartAll(patient: Patient, before: Call, wayOut: string): Promi
     return wrong(after, `The cluster did not recover from a restart of all nodes. ${wayOut}`);
   const read = await readBack(patient, before.operation);
   return holds(read, before.operation)
-    ? ok('the cluster serves again and has its data, after a restart of one node and of all')
+    ? ok('the cluster serves again and has its data, after a restart of one node and of all nodes')
     : lost(read);
 }
 
@@ -162,7 +162,7 @@ async function updateUnder(
   if (probe)
     return failed(
       `the fault or its end was not confirmed: ${plainWords(probe.detail)}`,
-      'Check that `status` asks the node.',
+      'Check that `status` really sends a request to the node.',
     );
   const after = await patient.repeat(() => patient.update());
   if (after.answer.type !== 'ok') return wrong(after, NOT_SERVING);

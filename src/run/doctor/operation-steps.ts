@@ -8,7 +8,7 @@ import { type Finding, failed, ok, warning } from './step.js';
 const BREACHES = {
   threw: 'Return an outcome instead of throwing. `connectedClient` and `attempt` do that for you.',
   hung: 'Give up after `context.timeoutMs`, and return `outcomes.unknown(…)`. The ready-made clients do that for you.',
-  malformed: 'Return one of `outcomes`.',
+  malformed: 'Return an outcome, such as `outcomes.ok(…)` or `outcomes.unknown(…)`.',
 } as const;
 
 /** The failure of a step whose call did not end as it must. */
@@ -24,7 +24,10 @@ export async function tryUpdate(patient: Patient): Promise<Finding> {
   if (answer.type !== 'ok') return wrong(call, `${CHECK_CLIENT} If the cluster needs preparing, do that in \`setUp\`.`);
   const isEcho = answer.value === undefined || answer.value === operation.value;
   if (isEcho || !patient.hasRegisters) return ok(describeCall(call));
-  return warning(describeCall(call), `${patient.advice.write}: the history records this as the written value.`);
+  return warning(
+    describeCall(call),
+    `${patient.advice.write}: the history records any returned value as the written value.`,
+  );
 }
 
 export async function tryRead(patient: Patient): Promise<Finding> {
@@ -38,7 +41,7 @@ export async function tryRead(patient: Patient): Promise<Finding> {
   if (holds(first, write.operation)) return ok('a read returns the written value, or null for a missing key');
   const last = await readBack(patient, write.operation);
   if (!holds(last, write.operation))
-    return wrong(last, `It was written as ${write.operation.value}. Return the same JSON value, of the same type.`);
+    return wrong(last, `The written value was ${write.operation.value}. Return the same JSON value, of the same type.`);
   const { system, systemOptions } = patient.plan;
   if (promiseOf(system, systemOptions) !== 'linearizable') return ok('a written value can be read after a while');
   const wayOut = "Ask the server for consistent reads. If reads may be stale by design, add `promises: 'eventual'`.";

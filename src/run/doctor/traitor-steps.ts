@@ -26,11 +26,11 @@ export async function tryQuorum(patient: Patient): Promise<Finding | undefined> 
   if (traitors === 0) return warning(`the adapter promises ${promised}`, 'Add nodes with --nodes or `defaultNodes`.');
   const flaw =
     2 * quorum - nodes.length <= traitors
-      ? `two quorums of ${quorum} may share only traitors`
-      : quorum > nodes.length - traitors && `the honest nodes are fewer than the quorum of ${quorum}`;
+      ? `two quorums of ${quorum} nodes may have no honest node in common`
+      : quorum > nodes.length - traitors && `there are fewer honest nodes than the quorum of ${quorum}`;
   return flaw
     ? warning(`no protocol tolerates ${promised} if ${flaw}`, 'Correct `byzantine`, or expect violations.')
-    : ok(`${quorum} nodes serve without the others, which allows ${promised}`);
+    : ok(`${quorum} nodes serve without the others, which is consistent with tolerating ${promised}`);
 }
 
 /** Starts a twin of the node that is faulty already, or else of the last one, and ends it again. */
@@ -55,7 +55,7 @@ export async function tryTwin(patient: Patient, whyNot: string | undefined): Pro
   return hasDigests
     ? ok(`the cluster serves while ${nodes} has a twin`)
     : warning(
-        'without digests, Assay notices diverging honest nodes only through client operations',
+        'the nodes report no state digests, so only client operations can show that honest nodes have diverged',
         'Return `applied` from `status`.',
       );
 }

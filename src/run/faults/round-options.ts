@@ -7,13 +7,18 @@ const DURATION_MS = 3000;
 
 /** Options that the runner adds to every nemesis: when a round begins, how long it lasts, and how many follow. */
 export const ROUND_OPTIONS = {
-  interval: durationMs(4000).describe('mean pause between injections'),
+  interval: durationMs(4000).describe('average time that the nemesis waits between two faults'),
   duration: z
     .union([z.literal('any'), durationMs(DURATION_MS)])
     .default(DURATION_MS)
     .meta({ unit: 'ms' })
     .describe('how long each injected fault lasts; any: a different time for each injection, from 50ms to 15s'),
-  rounds: z.coerce.number().int().min(0).default(0).describe('number of injections; 0: as many as fit into the run'),
+  rounds: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .default(0)
+    .describe('how many times to inject the fault; 0: as many as fit into the run'),
   cue: z
     .enum(['none', ...CUES])
     .default('none')
@@ -24,9 +29,7 @@ export const ROUND_OPTIONS = {
     .string()
     .regex(/^[\w.-]+\/[\w.-]+$/, 'must be two kinds of messages, such as RequestVote/AppendEntries')
     .optional()
-    .describe(
-      'with cue=rare: wait only for a node that sends these two kinds of messages one after the other, as in A/B',
-    ),
+    .describe('with cue=rare: two message types, written A/B; inject the fault when a node sends A and then B'),
   at: z
     .string()
     .min(1)
@@ -40,18 +43,20 @@ export const ROUND_OPTIONS = {
     .min(1)
     .max(100_000)
     .optional()
-    .describe('with at=FUNCTION: which call of the function on one node triggers the fault; default: the next call'),
+    .describe(
+      'with at=FUNCTION: inject the fault when a node calls the function for the Nth time; default: at the next call',
+    ),
   after: z
     .enum(['none', 'calm', 'fault', 'heal', 'election', 'leader', 'rounds', 'episode', 'quorum'])
     .default('none')
     .describe(
-      "inject once, as a step of a scripted scenario. calm: when the cluster serves; fault, heal: after the previous fault begins or ends; election: at the next leader; leader: at the leader of the nodes without a fault; rounds: after all repeated injections; episode: in the episode's data-loss check; quorum: leave only a minimal quorum for the episode and its data-loss check",
+      "inject the fault once, as a step of a scripted scenario. calm: when the cluster serves clients; fault: after the previous fault begins; heal: after the previous fault ends; election: when a new leader is elected; leader: when a node without a fault is leader; rounds: after all repeated injections; episode: in the episode's data-loss check; quorum: leave only a minimal quorum for the episode and its data-loss check",
     ),
   until: z
     .enum(['none', 'served', 'previous', 'next', 'end', 'evidence'])
     .default('none')
     .describe(
-      'in a scripted scenario, the duration starts to count only when the other nodes serve (served), the previous fault ends (previous), the next step with after=leader begins (next), the scenario ends (end), or the run has enough evidence (evidence)',
+      'in a scripted scenario, keep the fault active until this event, and then for its duration. served: the other nodes serve clients; previous: the previous fault ends; next: the next step with after=leader begins; end: the scenario ends; evidence: the run has enough evidence for a verdict',
     ),
   episode: z.coerce
     .number()

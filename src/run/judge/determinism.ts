@@ -159,7 +159,7 @@ export function compare(
   };
   const summary = [
     `Not deterministic: two runs with this seed first differ in event ${at + 1}.`,
-    `In one, ${show(one)}; in the other, ${show(other)}.`,
+    `In one run, ${show(one)}; in the other, ${show(other)}.`,
     `Likely cause: ${likelyCause(one, other)}.`,
     ...(repeat.verdict === 'invalid' ? ['The second run, which was not stored, had a violation.'] : []),
   ].join(' ');
@@ -181,7 +181,8 @@ function likelyCause(one: Happening, other: Happening): string {
     return 'the node iterates over a set or a hash table whose order differs in each process, or it has threads';
   if (one.what !== other.what || one.timeUs !== other.timeUs)
     return "the node's timeouts come from the real clock or from randomness without the simulator's seed, or it works between its steps";
-  if (one.what === INVOKES) return 'the workload or the client takes time or randomness from outside its context';
+  if (one.what === INVOKES)
+    return 'the workload or the client takes time or randomness from a source other than its `context`';
   if (ones.some((word) => !others.includes(word) && isRealTime(Number(word)))) return 'the node reads the real clock';
   return 'the node takes this value from outside the simulator: randomness without its seed, a real clock, a process id or a real file';
 }

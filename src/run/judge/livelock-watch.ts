@@ -162,7 +162,7 @@ export class LivelockWatch {
     const { from, to } = link;
     const what = `${from} stayed behind at commit index ${commitIndex} for ${formatDuration(toUs - fromUs)}, and sent ${to} the same message ${grouped(repeats)} times`;
     const story = [
-      `From ${showTime(fromUs)} on, nothing kept ${from} and ${to} apart, and no fault began or ended.`,
+      `From ${showTime(fromUs)} on, ${from} and ${to} could reach each other, and no fault began or ended.`,
       `Again and again, ${from} sends ${textOf(message)}.`,
     ];
     const title = `${what}: ${textOf(message)}`;

@@ -64,13 +64,15 @@ export function livenessOf(
     ? [idleChecker(AVAILABILITY, 'Assay has no client in a run of test commands')]
     : [...liveness.rules];
   if (system.steadiness && !steadiness)
-    rules.push(idleChecker('steady-service', `with these options, ${system.name} promises no steady service`));
+    rules.push(
+      idleChecker('steady-service', `with these options, ${system.name} does not promise continuous availability`),
+    );
   const guesses = system.guessesRoles?.(systemOptions);
   if (guesses && isLeaderless(run)) return { liveness, checkers: rules };
   const lack = guesses
-    ? 'the nodes report no status. Leaders, terms, outages under faults and whether nodes catch up are not checked'
+    ? 'the nodes report no status. Assay cannot check leaders, terms, outages under faults, or whether nodes catch up'
     : system.lacksStatus &&
-      `the adapter of ${system.name} has no \`status\`. Leaders, terms and whether nodes catch up are not checked, and no fault aims at a leader`;
+      `the adapter of ${system.name} has no \`status\`. Assay cannot check leaders, terms, or whether nodes catch up, and no fault can target the leader`;
   return { liveness, checkers: [lack ? idleChecker(status.name, lack) : status, ...rules] };
 }
 

@@ -58,7 +58,7 @@ export class SdkReports {
       case 'unreadable':
         this.unreadable.count++;
         this.unreadable.hidesRest ||= message.isLast === true;
-        this.unreadable.first ||= `${machine} wrote one that ${message.why}: ${message.line}`;
+        this.unreadable.first ||= `${machine} wrote a line that ${message.why}: ${message.line}`;
         return;
       case 'has-library':
         return void this.withLibrary.set(machine, message);
@@ -115,7 +115,7 @@ export class SdkReports {
         `The SDK of ${enumerated([...empty])} wrote nothing. The C++ SDK buffers its output, except in the simulator.`,
       redirected.size > 0 &&
         `The adapter sets ${enumerated([...redirected])}, so the assertions written there were not checked.`,
-      unreadable.count > 0 && `${count(unreadable.count, 'line')} could not be read. First ${unreadable.first}`,
+      unreadable.count > 0 && `${count(unreadable.count, 'line')} could not be read. For example, ${unreadable.first}`,
       leftOut > 0 &&
         `${count(leftOut, 'line')} of further assertions could not be recorded: do not put variable values into assertion messages.`,
     ].filter((remark) => remark !== false);

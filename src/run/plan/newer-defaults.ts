@@ -34,7 +34,7 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
     throw new AssayError(
       'bad-option',
       'a partition cannot break connections early while linux-tcp is turned off',
-      'Leave out one of them.',
+      'Leave out one of the two options.',
     );
   // The schedule may come from a run on real machines, which has no such option.
   const all = {

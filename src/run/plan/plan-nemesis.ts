@@ -162,13 +162,13 @@ function loadOf(nemesis: Nemesis, { load, episode, cue }: RoundOptions, { run }:
     throw new AssayError(
       'bad-option',
       `${owner} cannot restrict the clients that are pinned to nodes`,
-      'Give --node-clients 0.',
+      'Pass --node-clients 0.',
     );
   if (cue !== 'ack' || load === 'updates') return load;
   throw new AssayError(
     'bad-option',
     `${owner} sends no updates, so cue=ack would never trigger`,
-    'Leave out one of them.',
+    'Leave out one of the two options.',
   );
 }
 
@@ -244,11 +244,19 @@ function atOf(nemesis: Nemesis, timing: Timing, abilities: Abilities, virtualTim
   const { at: name, entry } = timing;
   const owner = `nemesis ${nemesis.name}`;
   if (entry !== undefined && (name === undefined || name === 'any'))
-    throw new AssayError('bad-option', `option "entry" of ${owner} needs a function`, 'Add at=NAME.');
+    throw new AssayError(
+      'bad-option',
+      `option "entry" of ${owner} needs a function whose calls it can count`,
+      'Add at=NAME.',
+    );
   if (name === undefined) return undefined;
   const other = (['cue', 'after'] as const).find((each) => timing[each] !== undefined);
   if (other)
-    throw new AssayError('bad-option', `${owner} cannot wait for both "at" and "${other}"`, 'Leave out one of them.');
+    throw new AssayError(
+      'bad-option',
+      `${owner} cannot wait for both "at" and "${other}"`,
+      'Leave out one of the two options.',
+    );
   if (hasThreads(abilities)) return { name, entry };
   throw new AssayError(
     'unsupported',

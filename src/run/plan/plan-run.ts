@@ -160,14 +160,14 @@ function requireSize({ name, leastNodes = 1, mostNodes = Infinity, defaultNodes 
     throw new AssayError(
       'bad-argument',
       `${name} has at most ${count(mostNodes, 'node')}, not ${nodes}`,
-      `Give --nodes ${mostNodes} or fewer, or leave it out for ${defaultNodes}.`,
+      `Pass --nodes ${mostNodes} or fewer. The default is ${defaultNodes}.`,
     );
   }
   if (nodes >= leastNodes) return;
   throw new AssayError(
     'bad-argument',
     `${name} needs at least ${leastNodes} nodes, not ${nodes}`,
-    `Give --nodes ${leastNodes} or more, or leave it out for ${defaultNodes}.`,
+    `Pass --nodes ${leastNodes} or more. The default is ${defaultNodes}.`,
   );
 }
 

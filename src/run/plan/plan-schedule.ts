@@ -21,7 +21,11 @@ function requireBehaviour(behaviour: string, abilities: Abilities, which: string
   if (onlyCopies ? COPIES.some((each) => each === behaviour) : behaviour !== 'amnesia') return;
   const whose = onlyCopies ? "Assay's own nodes" : 'programs in the simulator';
   const wayOut = `Change the behaviour to ${onlyCopies ? COPIES.join(' or ') : 'twin'}.`;
-  throw new AssayError('unsupported', `${which} has the behaviour ${behaviour}, which is only for ${whose}`, wayOut);
+  throw new AssayError(
+    'unsupported',
+    `${which} has the behaviour ${behaviour}, which is supported only for ${whose}`,
+    wayOut,
+  );
 }
 
 /** Whether the run holds a thread as it enters a function. */
@@ -40,7 +44,11 @@ export function requirePlayable(
   const { schedule, backend, nemeses } = options;
   if (schedule === undefined) return;
   if (nemeses.length > 0) {
-    throw new AssayError('bad-argument', 'a run has either nemeses or a schedule', 'Leave out one of them.');
+    throw new AssayError(
+      'bad-argument',
+      'a run has either nemeses or a schedule',
+      'Leave out the nemeses or the schedule.',
+    );
   }
   const nodes = runNodes(options);
   const asked = schedule.operations?.map(({ operation, node }) => operation?.node ?? node) ?? [];

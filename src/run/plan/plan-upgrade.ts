@@ -35,7 +35,7 @@ export function planUpgrade(
   if (changes === undefined) {
     throw new AssayError(
       'bad-option',
-      `nemesis ${nemesis.name} knows no other version for a ${system.name} with these options`,
+      `nemesis ${nemesis.name} knows no other version of ${system.name} to switch to from these options`,
       `Name the options to change: ${upgrades.options.join(', ')}.`,
     );
   }

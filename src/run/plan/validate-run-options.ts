@@ -28,7 +28,7 @@ export function validateRunOptions(
   const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
   if (options.heal === 'majority-first' && !virtualTime) {
     const message = '--heal majority-first needs the simulator: a busy machine would look like a stuck cluster';
-    throw new AssayError('bad-argument', message, 'Try --backend sim, or leave it out.');
+    throw new AssayError('bad-argument', message, 'Try --backend sim, or leave out --heal.');
   }
   if (options.audits && !options.schedule && episodesIn(options) === 0) {
     const wayOut = 'Give each nemesis its episode, as in --nemesis partition:episode=1,kill:episode=2.';
@@ -40,7 +40,7 @@ export function validateRunOptions(
     throw new AssayError(
       'bad-argument',
       `--operation-timeout cannot be ${operationTimeoutMs}ms: on a ${place} network operations take longer`,
-      `Give ${minimumMs}ms or more.`,
+      `Pass ${minimumMs}ms or more.`,
     );
   }
   const unfit = system.unfit?.(systemOptions, { timeLimitMs, recoveryMs, operationTimeoutMs, place });
@@ -58,8 +58,8 @@ export function validateRunOptions(
 function requireProgram(system: System, backend: string, virtualTime: boolean): void {
   const { guest, program } = nodeTraitsOf(system);
   if (program || (guest && virtualTime)) return;
-  const why = guest ? `${backend} does not run it` : 'it has none with these options';
-  const wayOut = guest ? 'Give --backend sim, or leave out --bin.' : 'Leave out --bin.';
+  const why = guest ? `${backend} does not run that program` : 'the adapter has no `program` with these options';
+  const wayOut = guest ? 'Pass --backend sim, or leave out --bin.' : 'Leave out --bin.';
   throw new AssayError('bad-option', `--bin replaces the \`program\` of ${system.name}, but ${why}`, wayOut);
 }
 

@@ -8,5 +8,5 @@ export function changeOfArchitecture({ platform = '' }: RunRecord['facts']): str
   const before = /(\w+), \d+ cores$/.exec(platform)?.[1];
   return before === undefined || before === process.arch
     ? undefined
-    : `it ran on ${before}, and this machine is ${process.arch}`;
+    : `the run was recorded on ${before}, and this machine is ${process.arch}`;
 }

@@ -26,7 +26,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 2,
-    what: 'what a power failure leaves',
+    what: 'which data survives a power failure',
     affects: ({ facts, counts }) => facts.programHash !== undefined && 'power' in counts.faults,
   },
   {
@@ -41,7 +41,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 2,
-    what: 'the faults of one or two nodes',
+    what: 'the faults in clusters of one or two nodes',
     affects: ({ options }) => options.nodes < 3 && options.nemeses.length > 0,
   },
   {
@@ -150,7 +150,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 8,
-    what: 'who leads if a status has `leader` but no `role`',
+    what: 'which node counts as leader if a status has `leader` but no `role`',
     affects: ({ options }) =>
       options.systemOptions.status === true || (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
   },
@@ -161,7 +161,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 9,
-    what: 'how long a server that has returned empty may refuse to join',
+    what: 'how long a server that has restarted with an empty disk may refuse to join',
     affects: ({ memberChanges, checks }) =>
       (memberChanges?.wipes.length ?? 0) > 0 &&
       checks.some(({ checker, verdict }) => checker === 'crashes' && verdict === 'invalid'),
@@ -183,7 +183,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 11,
-    what: "how etcd's client reads that a watch is compacted",
+    what: "how etcd's client detects that a watch is compacted",
     affects: ({ facts, options }) => facts.systemCalls !== undefined && options.workload === 'watch',
   },
   {

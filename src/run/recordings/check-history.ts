@@ -65,7 +65,7 @@ async function withAllAnswers(
   const found = await find(targets, 'jepsen-log');
   if (found.files.length > 1 || found.files[0]?.name === checked.file) return undefined;
   found.notes.unshift(
-    `${checked.file} lacks the answers of ${count(Number(unrecorded), 'poll')}: read ${found.files[0]?.name} instead`,
+    `${checked.file} lacks the answers of ${count(Number(unrecorded), 'poll')}, so Assay read ${found.files[0]?.name} instead`,
   );
   const other = await checkFound(found, options).catch((error: unknown) => {
     if (error instanceof AssayError) return undefined;

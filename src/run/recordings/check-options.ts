@@ -90,7 +90,7 @@ export function unusedByModel(
   const whyNoInitial = initial === undefined ? undefined : whyNotInitial(model, initial);
   return [
     ...(isolation && !isTransactional(model)
-      ? [notUsed('--isolation', `it applies to list-append and rw-register, not to ${model}`)]
+      ? [notUsed('--isolation', `the option applies to list-append and rw-register, not to ${model}`)]
       : []),
     ...(whyNoInitial ? [notUsed('--initial', whyNoInitial)] : []),
     ...(format === 'assay' || format === 'etcd-robustness' ? unusedDialect(dialect, format) : []),
@@ -102,7 +102,7 @@ export function unusedByRun({ initial, format, dialect }: CheckOptions): string[
   return [
     ...(initial === undefined
       ? []
-      : [notUsed('--initial', "the run's workload says what its objects initially hold, unless --model is given")]),
+      : [notUsed('--initial', "the run's workload sets the initial values, unless --model is given")]),
     ...(format && format !== 'assay' ? [notUsed('--format', "a run's history has the format assay")] : []),
     ...unusedDialect(dialect, 'assay'),
   ];
@@ -110,7 +110,7 @@ export function unusedByRun({ initial, format, dialect }: CheckOptions): string[
 
 function unusedDialect(dialect: DialectOptions = {}, format: HistoryFormat): string[] {
   return (Object.keys(dialect) as (keyof DialectOptions)[]).map((name) =>
-    notUsed(DIALECT[name].flag, `it applies to Jepsen's and Elle's formats, not to ${format}`),
+    notUsed(DIALECT[name].flag, `the option applies to Jepsen's and Elle's formats, not to ${format}`),
   );
 }
 

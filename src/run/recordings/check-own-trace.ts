@@ -112,7 +112,7 @@ async function eachEvent(
     }
     return false;
   });
-  for (const note of others.notes('skipped lines of other kinds than trace')) files.notes.add(note);
-  for (const note of uncompared.notes('ignored fields of Send')) files.notes.add(note);
+  for (const note of others.notes('skipped lines whose kind is not "trace"')) files.notes.add(note);
+  for (const note of uncompared.notes('ignored fields of Send events')) files.notes.add(note);
   return listed;
 }

@@ -104,7 +104,7 @@ async function checkCompleteTrace(
   });
   const missing = survey.missing();
   if (missing !== undefined) {
-    const words = unknown?.events.total ? `. Unknown in the trace: ${unknown.events.inWords()}` : '';
+    const words = unknown?.events.total ? `. Unknown events in the trace: ${unknown.events.inWords()}` : '';
     throw new AssayError(
       'bad-argument',
       `${files.names.join(', ')} is not a complete trace of ${spec}: ${missing}${words}`,

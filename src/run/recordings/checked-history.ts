@@ -29,6 +29,6 @@ export function noOperations(file: string, format: HistoryFormat, skipped: reado
     `${file} contains no operation of a client, so there is nothing to check${skipped.length > 0 ? ` (${skipped.join('; ')})` : ''}`,
     format === 'assay'
       ? 'A history has lines such as {"kind":"invoke","timeUs":0,"process":0,"f":"read","key":"k1"}.'
-      : 'The run may have ended before any client began. Its log says why.',
+      : 'The run may have ended before any client began. Check the log of that run.',
   );
 }

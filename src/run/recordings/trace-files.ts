@@ -82,7 +82,7 @@ export class TraceFiles {
       else others.add(event.kind, file, line);
       return event.kind === 'trace';
     });
-    for (const note of others.notes('skipped lines of other kinds than trace')) this.notes.add(note);
+    for (const note of others.notes('skipped lines whose kind is not "trace"')) this.notes.add(note);
   }
 
   private async *batchesOf(file: string): AsyncGenerator<readonly Line[]> {

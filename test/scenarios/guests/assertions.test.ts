@@ -159,7 +159,7 @@ describe("a guest's own assertions", () => {
     expect(check).toMatchObject({
       caveat: 'warning',
       summary:
-        'No assertion was broken, and 1 held. 2 lines could not be read. First n1 wrote one that is not JSON: oops',
+        'No assertion was broken, and 1 held. 2 lines could not be read. For example, n1 wrote a line that is not JSON: oops',
     });
   });
 

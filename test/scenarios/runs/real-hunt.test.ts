@@ -139,7 +139,9 @@ describe('a hunt in real time', () => {
       const { smallest, story } = campaign.failures?.[0] ?? {};
       expect(new Set(runs)).toEqual(new Set([smallest?.runId, story?.runId]));
       expect(story?.events.at(-1)).toContain('PreVote');
-      expect(failuresSection(campaign)?.text).toContain('Its first run also had unexpected-exit (crashes)');
+      expect(failuresSection(campaign)?.text).toContain(
+        'The first run with this failure also had unexpected-exit (crashes)',
+      );
     },
   );
 

@@ -120,7 +120,7 @@ describe('the known failures that a hunt offers', () => {
       .map(({ checker }) => checker);
 
   it('name the trigger, and need a reason only for the cause', () => {
-    const follows = { after: 'TermFell', reason: 'It seems to follow from TermFell.' };
+    const follows = { after: 'TermFell', reason: 'This failure seems to follow from TermFell.' };
     expect(offeredEntries(huntOf(FORGETS, FORGETS, FORGETS))).toMatchObject([
       { with: ['restart'], reason: '' },
       follows,
@@ -166,7 +166,7 @@ describe('the known failures that a hunt offers', () => {
     const hunt = huntOf(runWith([KILL, 'TermFell']), runWith([KILL, 'TermFell']));
     const saidWith = (...keptTriggers: string[]) =>
       describeAlsoFound({ failure: { ...(hunt.failures?.[0] as FoundFailure), keptTriggers }, signs: [] }, hunt);
-    expect(saidWith('restart')).toEqual(['It occurred 2 times, each time with restart.']);
+    expect(saidWith('restart')).toEqual(['This failure occurred 2 times, each time with restart.']);
     expect([saidWith(), saidWith('cut')]).toEqual([[], []]);
   });
 

@@ -109,7 +109,7 @@ describe('a failing run', () => {
     ]);
     expect(renderUnusual(unusual)).not.toMatch(/recovering|tiny|slow/);
     expect(renderUnusual(compared([logged(22, 'recovering')], { valid: tally(20) }), 200)).toMatch(
-      /no line or function stands out\.\n.*recovering.* It may be normal after any kill: the valid runs had too few such faults to rule that out\.$/,
+      /no line or function stands out\.\n.*recovering.* This may be normal after any kill: the valid runs had too few faults of that kind to rule that out\.$/,
     );
   });
 
@@ -168,7 +168,7 @@ describe('a failing run', () => {
     const failing = [{ failure, tally: tally(4, { '--preVote=true': [4], '--reads=log': [4] }) }];
     const drawn = { preVote: 'true', reads: 'log', election: '37ms', batch: '900' };
     expect(renderUnusual(compared([], { valid, failing }, { drawn, kept: ['election'] }), 200).split('\n')).toEqual([
-      '  All 4 runs that first failed this way used `--pre-vote true`, but only 5 of 50 valid runs did.',
+      '  All 4 runs whose first failure was this one used `--pre-vote true`, but only 5 of 50 valid runs did.',
       '  Shrinking could not reset `--election 37ms`. The failure needs this option, or the timing that it causes.',
     ]);
     expect(compared([], { valid }, { drawn })).toBeUndefined();

@@ -99,20 +99,20 @@ describe('a story', () => {
       '5.000 s: the sides change: n4 and n5 reach n1′, and n2 and n3 reach n1.',
       '7.001 s: n1′ has ended by itself, and all nodes reach n1 again.',
     ]);
-    expect(describeTraitors(periodsOf(faults))).toContain('(1 change of sides, it ended by itself 2 times, ');
+    expect(describeTraitors(periodsOf(faults))).toContain('(1 change of sides, the twin ended by itself 2 times, ');
   });
 });
 
 describe('the summary of traitors', () => {
   it('says whether the twins differed, and whether amnesia lost something', () => {
     expect(describeTraitors(periodsOf(TWIN_FAULTS))).toBe(
-      'n1 had the twin n1′ from 2.00 s to 14.00 s (2 changes of sides, the two said different things to different nodes), and restarted once from an older copy of its disk (it lost writes once).',
+      'n1 had the twin n1′ from 2.00 s to 14.00 s (2 changes of sides, the two copies said different things to different nodes), and restarted once from an older copy of its disk (it lost writes once).',
     );
   });
 
   it('gives a hit only to its traitor', () => {
     const text = describeTraitors(periodsOf(copied(1, 9, { nodes: ['n1', 'n2'], hits: [LIE] })));
-    expect(text).toMatch(/^n1 .*the two said .*; n2 .*the two were not seen to say/);
+    expect(text).toMatch(/^n1 .*the two copies said .*; n2 .*the two copies were not seen to say/);
   });
 
   it('does not call a twin idle that was never probed', () => {

@@ -92,7 +92,10 @@ export class LinePane {
     if (this.chosen?.hit !== selected) this.chosen = undefined;
     const { reason, isOmitted } = this.absence() ?? {};
     const command = `npx --no assay report ${this.run} --around ${(momentUs / 1e6).toFixed(3)}s`;
-    this.status.replaceChildren(reason ?? '', isOmitted ? commandBox(command, 'Command that adds the lines') : '');
+    this.status.replaceChildren(
+      reason ?? '',
+      isOmitted ? commandBox(command, 'Command that adds the missing lines to this report') : '',
+    );
     this.status.hidden = reason === undefined;
     this.element.classList.toggle('choosing', this.chosen !== undefined);
   }

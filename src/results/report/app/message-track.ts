@@ -106,7 +106,7 @@ export class MessageTrack implements Track {
       return;
     context.fillStyle = palette.color('muted');
     context.textAlign = 'left';
-    labels.write('Only the highlighted spans are included', left + 16, 16);
+    labels.write('Messages are shown only in the highlighted spans', left + 16, 16);
   }
 
   /**

@@ -55,7 +55,7 @@ export function toolbar(
     bar.append(
       button(
         'Load everything here',
-        'Load everything here: operations, messages and logs in the middle of the timeline',
+        'Load everything here: all operations, messages and logs around the middle of the visible timeline',
         () => {
           location.assign(`?around=${(viewport.middleUs / 1e6).toFixed(3)}${location.hash}`);
         },

@@ -71,7 +71,7 @@ function curve({ functions, durationUs }: FunctionCoverage): Markup | undefined 
     return `${(width * step) / steps},${Math.round(height * (1 - ran / functions.length))}`;
   });
   const lastUs = timesUs.reduce((latest, each) => Math.max(latest, each));
-  const caption = `How many of the ${grouped(functions.length)} functions had run, over ${formatDuration(endUs)} of simulated time. The last new function ran after ${formatDuration(lastUs)}.`;
+  const caption = `The curve shows how many of the ${grouped(functions.length)} functions had run at each point in ${formatDuration(endUs)} of simulated time. The last new function ran after ${formatDuration(lastUs)}.`;
   return html`<figure style="margin:0"><svg viewBox="-1 -1 ${width + 2} ${height + 2}" role="img" aria-label="${caption}" style="width:100%;max-width:${width}px" fill="none" stroke="currentColor">
 <rect width="${width}" height="${height}" opacity="0.2"/><polyline points="0,${height} ${points.join(' ')}" stroke-width="2"/></svg>
 <figcaption class="checkfacts">${caption}</figcaption></figure>`;

@@ -141,7 +141,7 @@ function cellWords(node: string, { timesUs, installedUs, digests, views, turned 
     return timeUs === undefined ? [] : [`${phase} ${formatTime(timeUs, 1)}`];
   });
   return [
-    `${node}${turned ? ', a traitor by then' : ''}: ${[...phases, ...(installedUs === undefined ? [] : [`received by state transfer ${formatTime(installedUs, 1)}`])].join(', ')}`,
+    `${node}${turned ? ', already a traitor at that time' : ''}: ${[...phases, ...(installedUs === undefined ? [] : [`received by state transfer ${formatTime(installedUs, 1)}`])].join(', ')}`,
     ...(views.length > 0 ? [`view ${views.join(', then ')}`] : []),
     ...(digests.length > 0 ? [`batch ${digests.map((digest) => digest.slice(0, 12)).join(', then ')}`] : []),
   ].join('; ');

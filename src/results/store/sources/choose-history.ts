@@ -90,7 +90,7 @@ async function filesOfRun({ kind, files }: StoredRun, { format, note }: Choice):
   if (kind === 'keys') {
     const keyed = files.map((file) => ({ ...file, key: nameOf(folderOf(file.path)) }));
     note?.(
-      `checked only ${keyed.length === 1 ? `the key ${keyed[0]?.key}` : count(keyed.length, 'key')} in independent/; the history of the whole run is in the folder above it`,
+      `checked only ${keyed.length === 1 ? `the key ${keyed[0]?.key}` : count(keyed.length, 'key')} in independent/; the history of the whole run is in the parent folder`,
     );
     return keyed.length === 1 ? files : keyed;
   }

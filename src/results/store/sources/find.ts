@@ -25,12 +25,12 @@ interface Target {
  * @throws AssayError `not-found` or `bad-file`, with what was found instead
  */
 export async function findHistory(names: readonly string[], choice: Choice = {}): Promise<readonly Source[]> {
-  if (names.length === 0) throw new AssayError('bad-argument', 'no history is named', 'Name a file or a folder.');
+  if (names.length === 0) throw new AssayError('bad-argument', 'no history was given', 'Name a file or a folder.');
   // Skip dangling `latest` and `current` links. A shell's `store/*` names a run by its folder and by these links, which
   // may dangle in a copied store.
   const isBrokenLink = (name: string) => LINKS.includes(basename(name)) && isEntry(name) && !isFolder(name);
   const broken = names.every(isBrokenLink) ? [] : names.filter(isBrokenLink);
-  for (const name of broken) choice.note?.(`skipped ${name}, which leads to no folder`);
+  for (const name of broken) choice.note?.(`skipped ${name}, which is not a link to an existing folder`);
   const seen = new Set<string>();
   const targets = names.filter((name) => !broken.includes(name)).map((name) => targetOf(name, seen, choice));
   const all = targets.flatMap(({ files }) => files);
@@ -38,7 +38,8 @@ export async function findHistory(names: readonly string[], choice: Choice = {})
   if (targets.length > 1 && runsAmong(all).length > 0) chosen.push(...(await filesOfOneRun(all, choice)));
   else {
     for (const { name, files } of targets) {
-      if (files.length === 0 && targets.length > 1) choice.note?.(`skipped ${name}, which adds no file`);
+      if (files.length === 0 && targets.length > 1)
+        choice.note?.(`skipped ${name}, which has no additional file to check`);
       else chosen.push(...(files[0]?.named ? files : await historyAmong(files, name, choice)));
     }
   }

@@ -170,7 +170,7 @@ function describeCut(writes: readonly CutWrite[]): string[] {
   });
   const later = writes.slice(cut + WRITES_AT_CUT);
   const kept = later.filter(({ lostBytes }) => lostBytes === 0).length;
-  const rest = `and ${count(later.length, 'later write')}, of which it kept ${kept === 0 ? 'none' : grouped(kept)}`;
+  const rest = `and ${count(later.length, 'later write')}, of which the disk kept ${kept === 0 ? 'none' : grouped(kept)}`;
   const { timeUs } = (writes[cut] as CutWrite).write;
   const stop = timeUs === undefined ? [] : [`${atFlag(timeUs)} stops just after the first lost write`];
   return [...shown, ...(later.length > 0 ? [rest] : []), ...stop];

@@ -107,6 +107,9 @@ export class InspectorLook implements Look {
     const state = nodes.get(id)?.alive
       ? 'The call stack has one frame for each source file, with the variables of that file.'
       : 'The node is down now; breakpoints work after its restart.';
-    return { hint: `This is ${id}; --node chooses another. ${state}`, order: (order) => script.order(order) };
+    return {
+      hint: `You are inspecting ${id}; use --node to choose another node. ${state}`,
+      order: (order) => script.order(order),
+    };
   }
 }

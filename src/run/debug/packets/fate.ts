@@ -42,7 +42,7 @@ export class Fate {
     if (firstUs === undefined) {
       if (this.wasCutOff) return `lost: ${from} is cut off from ${to}`;
       if (this.foundReceiverDown) return `lost: ${to} is down`;
-      return this.isSettled(nowUs) ? 'lost on its way' : 'not arrived when the capture ends';
+      return this.isSettled(nowUs) ? 'lost in transit' : 'still in transit when the capture ends';
     }
     const isLate = link !== undefined && firstUs > link.maxDelayUs;
     const kinds = [...(isLate ? ['delayed'] : []), ...(againUs.length > 0 ? ['duplicated'] : [])];

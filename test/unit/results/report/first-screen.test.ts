@@ -259,7 +259,7 @@ describe('the page and the terminal', () => {
     for (const text of [textOf(record), screenOf(record).join(' ')]) {
       expect(text).toContain('the hunt left restart out of 12 runs');
       expect(text).toContain(
-        'had only known failures. 1 of them ended early, so their final reads may have missed lost data.',
+        'had only known failures. 1 of those runs ended early, so their final reads may have missed lost data.',
       );
     }
   });

@@ -88,7 +88,7 @@ describe('deleting one result', () => {
     writeFileSync(join(folder, '8-reporting', 'history.ndjson'), '');
     const before = store.names();
     expect(() => deleteWithRuns(store, '5-of-hunt', NOW_MS)).toThrow('is a part of 4-hunt');
-    expect(() => deleteWithRuns(store, '0-mine', NOW_MS)).toThrow('is not a result');
+    expect(() => deleteWithRuns(store, '0-mine', NOW_MS)).toThrow('Assay wrote no run or campaign named');
     expect(() => deleteWithRuns(store, '7-running', NOW_MS)).toThrow('may still be running');
     expect(() => deleteWithRuns(store, '8-reporting', NOW_MS)).toThrow('may still be running');
     expect(store.names()).toEqual(before);

@@ -41,14 +41,14 @@ describe('a plain number', () => {
     expect(() => read({ leaseMs: '5' })).toThrow(/"leaseMs" of system x cannot be "5" \(milliseconds\): must be ten/);
     const inSeconds = z.object({ beat: durationMs(100).refine((value) => value < 1000, 'is too long') });
     expect(() => parseOptions('system y', inSeconds, { beat: '100' })).toThrow(
-      /cannot be "100" \(seconds; 100ms would be milliseconds\): is too long/,
+      /cannot be "100" \(seconds; for milliseconds, write 100ms\): is too long/,
     );
   });
 });
 
 it('a delay of 100 is reported as seconds, since milliseconds were probably meant', () => {
   expect(() => parseOptions('nemesis packet', packet.options, { delay: '100' })).toThrow(
-    /"delay" of nemesis packet cannot be "100" \(seconds; 100ms would be milliseconds\): must be 10s or less/,
+    /"delay" of nemesis packet cannot be "100" \(seconds; for milliseconds, write 100ms\): must be 10s or less/,
   );
   expect(parseOptions('nemesis packet', packet.options, { delay: '1' })).toMatchObject({ delay: 1000 });
 });

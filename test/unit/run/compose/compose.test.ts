@@ -342,7 +342,7 @@ describe('the ties', () => {
       }),
     ).toMatchObject({
       app: { dependsOn: { n1: 'started' } },
-      leftOut: ['waiting until db is healthy: its check is turned off (app)'],
+      leftOut: ['waiting until db is healthy: its health check is turned off (app)'],
     });
   });
 
@@ -386,13 +386,13 @@ describe('the ties', () => {
   });
 
   it.each([
-    [{ db: { image, scale: 2, volumes: ['d:/data'] } }, 'sharing of d between nodes: each has a disk of its own'],
+    [{ db: { image, scale: 2, volumes: ['d:/data'] } }, 'sharing of d between nodes: each node has its own disk'],
     [{ db: { image, pid: 'host' } }, 'pid'],
     [
       { db: { image }, n4: { image } },
       'the service n4: only a node may have the name n4. Add it to --services, or rename it',
     ],
-    [{ db: { image }, job: { command: 'x' } }, 'the service job: it has no image that Assay can get'],
+    [{ db: { image }, job: { command: 'x' } }, 'the service job: it has no image that Assay can pull or build'],
     [
       { db: { image, networks: { n: { ipv6_address: 'fd00::2' } } }, app: { image, command: '--to [fd00::2]:80' } },
       'the address fd00::2, which is an IPv6 address: use a host name instead (db)',

@@ -163,7 +163,7 @@ describe.skipIf(lacksTshark())('a capture, as tshark reads it', () => {
 
   it('tells a receiver without power from a packet that is still on its way', () => {
     expect(scene('power').at(-1)?.comment).toBe('lost: n2 is down');
-    expect(scene('end').at(-1)?.comment).toBe('not arrived when the capture ends');
+    expect(scene('end').at(-1)?.comment).toBe('still in transit when the capture ends');
   });
 
   it('has keep-alives', () => {
@@ -181,7 +181,7 @@ describe.skipIf(lacksTshark())('a capture, as tshark reads it', () => {
         stream.write(data, Number(sequence) - 1 - 'hello'.length, 'hex');
     }
     expect(stream.toString()).toBe(WORDS.join(''));
-    expect(frames.filter(({ comment }) => comment === 'lost on its way').length).toBeGreaterThan(5);
+    expect(frames.filter(({ comment }) => comment === 'lost in transit').length).toBeGreaterThan(5);
     expect(frames.filter(({ remarks }) => /captured|checksum/i.test(remarks))).toEqual([]);
   });
 });

@@ -42,7 +42,7 @@ describe("the index of the nodes' files", () => {
     ).toEqual([
       ...[2, 3, 4, 5].map((at) => `kept a write of 10 bytes at ${at}0-${at}9, made at 0.${at}00 s`),
       ...[6, 7, 8, 9].map((at) => `lost a write of 10 bytes at ${at}0-${at}9, made at 0.${at}00 s`),
-      'and 2 later writes, of which it kept none',
+      'and 2 later writes, of which the disk kept none',
       '--at 0.600s stops just after the first lost write',
     ]);
   });

@@ -56,6 +56,6 @@ it.each(['sim', 'docker'])('in %s, a withdrawn promise of steady service is name
   const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName(backend) }, false);
   expect(await checkers.find(({ name }) => name === 'steady-service')?.conclude(0)).toMatchObject({
     caveat: 'not-judged',
-    summary: expect.stringContaining('promises no steady service'),
+    summary: expect.stringContaining('does not promise continuous availability'),
   });
 });

@@ -71,14 +71,14 @@ it('a hunt names the classics that it did not reach, was told to leave out, or l
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
   const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
   expect(lines[1]).toBe(
-    'Standard fault scenarios that did not run: a cut-off leader, failed writes (not reached, or without effect); a kill of all nodes, thread pauses (left out by --without, or not supported).',
+    'Standard fault scenarios that did not run: a cut-off leader, failed writes (the hunt ended first, or the faults had no effect); a kill of all nodes, thread pauses (left out by --without, or not supported).',
   );
 });
 
 it('merged shards have played the classics of each', async () => {
   const shards = [];
   for (const index of [1, 2]) shards.push(await hunted({}, { runs: 12, shard: { index, of: 2 } }));
-  expect(shards[0]?.lines[1]).toContain('not reached');
+  expect(shards[0]?.lines[1]).toContain('the hunt ended first');
   const { store } = await smallEnvironment({});
   const { record } = await mergeShards(
     shards.map(({ folder }) => folder),
@@ -167,7 +167,9 @@ it('a classic that injected no fault counts as not played, although its audits c
   const withoutHolds = ({ number }: RunRequest) =>
     number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);
-  expect(lines[1]).toBe('Standard fault scenarios that did not run: thread pauses (not reached, or without effect).');
+  expect(lines[1]).toBe(
+    'Standard fault scenarios that did not run: thread pauses (the hunt ended first, or the faults had no effect).',
+  );
 });
 
 it('no audit has a fault under which the system may fail, because that would excuse every run', async () => {
