@@ -1,9 +1,10 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from '../../src/results/store/schedule-file.js';
 import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
+import { assay as assayProcess, SLOW_CLOCK } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { inTurn } from '../support/turns.js';
 
@@ -45,6 +46,9 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
   let stored: ScheduledRun;
 
   const assay = (...args: string[]) => quickAssay(folder, args);
+  /** With this budget, `shrink` only repeats the failure and stores its schedule, for which it allows 10 s. */
+  const storeSchedule = (...args: string[]) =>
+    assayProcess(folder, ['shrink', ...args, '--budget', '1ms', '--jobs', '1'], SLOW_CLOCK);
   const latest = () => runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
   const write = (name: string, schedule: ScheduledRun['schedule'], changes: Partial<ScheduledRun> = {}) =>
     writeFileSync(join(folder, name), scheduleText({ ...stored, ...changes, schedule }));
@@ -56,10 +60,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     const { stdout, stderr } = await assay('run', 'journal', '--bin', './journal', ...FLAGS.join(' ').split(' '));
     expect(latest().verdict, stdout + stderr).toBe('invalid');
     found = latest().id;
-    // The budget only stores the schedule. That may take 10 s, so the clock is slowed for a busy machine.
-    const [now, beganMs] = [performance.now.bind(performance), performance.now()];
-    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => beganMs + (now() - beganMs) / 30);
-    const shrinking = await assay('shrink', found, '--budget', '1ms', '--json');
+    const shrinking = await storeSchedule(found, '--json');
     expect(JSON.parse(shrinking.stdout).smallest, shrinking.stdout + shrinking.stderr).not.toBeNull();
     shrunk = JSON.parse(shrinking.stdout).smallest.id;
     stored = await readScheduleFile(join(folder, 'results', shrunk, 'schedule.json'));
@@ -89,7 +90,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
 
   inTurn(it)('shrinks again after its fault has moved', async () => {
     await assay('replay', shrunk, '--delay', '3000', '--times', '1');
-    const { stdout, exitCode } = await assay('shrink', 'latest', '--budget', '1ms', '--jobs', '1');
+    const { stdout, exitCode } = await storeSchedule('latest');
     expect(exitCode, stdout).toBe(1);
   });
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly } from '../support/nightly.js';
-import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { assay, PACKAGE_ROOT, SLOW_CLOCK, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { inTurn } from '../support/turns.js';
 
@@ -18,7 +18,7 @@ function replayed(content: string | Buffer) {
 inTurn(it)('a failed run shrinks to a story, a report and a file that repeats it anywhere', async () => {
   const folder = temporaryFolder();
   await quickAssay(folder, 'run raft --nodes 3 --time-limit 2s --seed 1 --reads follower'.split(' '));
-  const { stdout, exitCode } = await quickAssay(folder, ['shrink', 'latest', '--budget', '1s', '--json']);
+  const { stdout, exitCode } = await assay(folder, ['shrink', 'latest', '--budget', '70ms', '--json'], SLOW_CLOCK);
   expect(exitCode).toBe(1);
   const { id, story } = runRecordSchema.parse(JSON.parse(stdout).smallest);
   const file = (name: string) => readFileSync(join(folder, 'results', id, name), 'utf8');

@@ -10,6 +10,9 @@ import { COMPILER_FLAGS } from './compiler-flags.js';
 export const PACKAGE_ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const MAIN = join(PACKAGE_ROOT, 'dist', 'src', 'cli', 'main.js');
 
+/** An environment in which the program's clocks run 30 times slower, so that a busy machine trips no time limit. */
+export const SLOW_CLOCK = { NODE_OPTIONS: `--require "${join(PACKAGE_ROOT, 'test/support/slow-clock.cjs')}"` };
+
 export interface Ended {
   readonly exitCode?: number | undefined;
   readonly stdout: string;

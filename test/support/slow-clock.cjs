@@ -1,0 +1,10 @@
+// Preloaded by `SLOW_CLOCK` of program.ts. Threads inherit the variable, so their dates agree.
+const TIMES_SLOWER = 30;
+
+process.env.SLOW_CLOCK_SINCE ??= String(Date.now());
+const sinceMs = Number(process.env.SLOW_CLOCK_SINCE);
+const realDate = Date.now;
+const realTime = performance.now.bind(performance);
+
+Date.now = () => sinceMs + Math.floor((realDate() - sinceMs) / TIMES_SLOWER);
+performance.now = () => realTime() / TIMES_SLOWER;
