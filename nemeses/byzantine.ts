@@ -19,7 +19,7 @@ export default defineNemesis({
       .string()
       .regex(/^(f|f\+1|[1-9]\d?)$/, 'must be f, f+1 or a number from 1 to 99')
       .default('f')
-      .describe('number of traitors: f, which a correct cluster tolerates; f+1, one too many; or a number'),
+      .describe('number of traitors: f (the most that a correct cluster tolerates), f+1 (one too many), or a number'),
     nodes: z
       .string()
       .regex(/^(any|leader|n\d+(\+n\d+)*)$/, `must be any, leader, or node names joined by "${SEPARATOR}"`)
@@ -34,7 +34,7 @@ export default defineNemesis({
       .enum(BEHAVIOURS)
       .optional()
       .describe(
-        'with stay=true: what the traitors do after all other faults have ended; silent tests whether the honest nodes can serve clients on their own',
+        'with stay=true: what the traitors do after all other faults have ended; last=silent tests whether the honest nodes can serve clients on their own',
       ),
     start: z
       .enum(['any', 'copy', 'meeting', 'first'])
@@ -48,7 +48,7 @@ export default defineNemesis({
       .default('any')
       .meta({ drawn: false })
       .describe(
-        'for programs in the simulator: whether to partition the honest nodes into the two groups that a traitor deceives; any: in half of the injections',
+        'whether to also cut the network between the two groups of honest nodes that a traitor deceives (only for programs in the simulator); cut=any does so half of the time',
       ),
   }),
   needs: ({ cut }, abilities) => (hasCopies(abilities) && cut !== 'false' ? ['byzantine', 'cut'] : ['byzantine']),

@@ -20,7 +20,7 @@ export default defineNemesis({
       .describe(
         'jump: the wall clock jumps; rate: the monotonic clock runs faster or slower; any: alternate between jump and rate',
       ),
-    jump: durationMs(60_000).describe('largest jump, forward or back'),
+    jump: durationMs(60_000).describe('maximum time by which the wall clock jumps forward or back'),
     rate: numberOption(0, { min: 0 }).describe(
       'speed of the monotonic clock; 2 is twice as fast, 0 chooses a random speed from 0.5 to 2',
     ),

@@ -40,7 +40,9 @@ export default defineNemesis({
     delay: durationMs(200)
       .refine((delay) => delay >= 20, 'must be 20ms or more, because a healthy disk may take almost as long')
       .describe('time added to each sync (kind=slow) or to each call of the state machine (kind=slow-apply)'),
-    nth: wholeNumber(1, { min: 1 }).meta({ drawn: false }).describe("which of the node's next writes or syncs fails"),
+    nth: wholeNumber(1, { min: 1 })
+      .meta({ drawn: false })
+      .describe('which write or sync fails, counted from the start of the fault; 1 is the first'),
     error: z
       .enum(DISK_ERRORS)
       .default('EIO')

@@ -30,7 +30,9 @@ export default defineNemesis({
     links: z
       .enum(['any', 'all', 'one-node'])
       .default('any')
-      .describe('which links to disturb: all links, or the links of one random node; any: either'),
+      .describe(
+        'which links to disturb: all links, or the links of one random node; the value "any" chooses between the two',
+      ),
     delay: durationMs(100)
       .refine(
         (delay) => delay <= LONGEST_DELAY_MS,
@@ -44,10 +46,12 @@ export default defineNemesis({
       .enum(RESET_MOMENTS)
       .default('send')
       .meta({ drawn: false })
-      .describe('when the connection breaks: at a write, while it is being set up, or within a large transfer'),
+      .describe(
+        'with kind=reset, when the connection breaks: at a write, during connection setup, or during a large transfer',
+      ),
     nth: wholeNumber(1, { min: 1 })
       .meta({ drawn: false })
-      .describe('break the connection at the nth write that matches `moment`'),
+      .describe('with kind=reset, which occurrence of `moment` breaks the connection; 1 is the first'),
   }),
   needs: ({ kind }): FaultKind[] => (kind === 'any' ? [...KINDS] : [kind]),
   ignores: ({ kind }) => ({

@@ -48,12 +48,12 @@ export default defineNemesis({
       .enum(['any', ...ALL_SHAPES])
       .default('any')
       .meta({ undrawn: ['funnel', 'one-way-follower', 'follower-minority'] })
-      .describe('which links to cut; in majorities-ring each node sees a majority, but no two see the same one'),
+      .describe('which links to cut; with majorities-ring, each node sees a different majority'),
     mix: z
       .enum(['jepsen'])
       .optional()
       .describe(
-        'the shapes that shape=any chooses from; jepsen: one node, less than a third, halves and majorities-ring',
+        'mix=jepsen limits shape=any to the partitions that Jepsen uses: one isolated node, a minority of under a third, two halves, and majorities-ring',
       ),
     follow: durationMs(0).describe(
       'for isolate-leader and leader-minority: also cut off each new leader within this time of its election; 0: do not cut off new leaders',

@@ -13,7 +13,9 @@ export default defineNemesis({
       ),
   }),
   needs: () => ['pause'],
-  ignores: (_, { traits }) => ({ resume: !traits.virtualTime && 'a real process decides that itself' }),
+  ignores: (_, { traits }) => ({
+    resume: !traits.virtualTime && 'Assay cannot control the order in which a real process handles its input',
+  }),
   disturbsLeader: true,
   next(context) {
     const nodes = chooseTargets(context, context.options.target);

@@ -27,7 +27,7 @@ export default defineNemesis({
       .default('none')
       .meta({ drawn: false })
       .describe(
-        'additional disk damage, in the simulator; the values "usual" and "any" choose the damage at random for each power failure',
+        'how a power failure also damages the disk (simulator only); the values "usual" and "any" choose the damage at random for each power failure',
       ),
     without: z
       .string()

@@ -14,9 +14,9 @@ export default defineWorkload({
   description:
     'Appends unique values to lists and reads whole lists, so that each read shows the order of the earlier appends.',
   options: z.object({
-    keys: numberOption(5, { min: 1 }).describe('lists in use at a time'),
+    keys: numberOption(5, { min: 1 }).describe('number of lists in use at a time'),
     uses: numberOption(200, { min: 1 }).describe('number of operations on a list before clients move to a new list'),
-    reads: numberOption(0.4, { min: 0, max: 1 }).describe('share of reads'),
+    reads: numberOption(0.4, { min: 0, max: 1 }).describe('share of operations that are reads'),
   }),
   needs: ['read', 'append'],
   create({ options, random, promise = 'linearizable' }) {

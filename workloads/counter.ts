@@ -14,12 +14,12 @@ export default defineWorkload({
   name: 'counter',
   description: 'Increments counters and reads them. No acknowledged increment may be lost or happen twice.',
   options: z.object({
-    keys: numberOption(5, { min: 1 }).describe('counters in use at a time'),
+    keys: numberOption(5, { min: 1 }).describe('number of counters in use at a time'),
     uses: numberOption(200, { min: 1 }).describe(
       'number of operations on a counter before clients move to a new counter',
     ),
-    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
-    most: wholeNumber(1, { min: 1 }).describe('largest increment'),
+    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of operations that are reads'),
+    most: wholeNumber(1, { min: 1 }).describe('maximum amount that one increment adds'),
   }),
   needs: ['increment', 'read'],
   onlyTogether: true,

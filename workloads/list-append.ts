@@ -14,11 +14,11 @@ export default defineWorkload({
   description:
     'Transactions that append unique values to lists and read lists. A read shows the order of all earlier appends, which reveals the order of the transactions.',
   options: z.object({
-    keys: numberOption(10, { min: 1 }).describe('lists in use at a time'),
+    keys: numberOption(10, { min: 1 }).describe('number of lists in use at a time'),
     uses: numberOption(200, { min: 1 }).describe(
       'number of reads and appends on a list before clients move to a new list',
     ),
-    steps: wholeNumber(4, { min: 1 }).describe('largest number of steps in a transaction'),
+    steps: wholeNumber(4, { min: 1 }).describe('maximum number of reads and writes in a transaction'),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of transaction steps that are reads'),
   }),
   needs: ['txn'],

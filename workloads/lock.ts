@@ -15,20 +15,22 @@ export default defineWorkload({
   description:
     "Acquires, keeps and releases locks that belong to leases. While the holder's lease is valid, no other client may acquire the lock.",
   options: z.object({
-    locks: numberOption(5, { min: 1 }).describe('locks in use'),
-    ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of the holder's lease, without renewals"),
+    locks: numberOption(5, { min: 1 }).describe('number of locks that clients compete for'),
+    ttl: durationMs(2000)
+      .meta({ lifeOf: 'lease' })
+      .describe("how long a lock's lease lasts if the holder does not renew it"),
     tries: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of operations that try to acquire a lock'),
     renewals: numberOption(50, { min: 1 }).describe(
       'mean number of times that a holder renews its lock before it releases the lock or crashes',
     ),
     hold: durationMs(0).describe(
-      'how long each holder stalls and relies on its lock without renewing it; if the stall is longer than `ttl`, two clients hold a lock at once, which no server can prevent',
+      'how long each holder keeps using its lock without renewing it; a value above `ttl` lets two clients hold the same lock, even with a correct server',
     ),
   }),
   needs: ['acquire', 'renew', 'release'],
   uses: ['hold'],
   onlyTogether: true,
-  ignores: ({ hold }) => ({ renewals: hold > 0 && 'with hold, no lock is renewed' }),
+  ignores: ({ hold }) => ({ renewals: hold > 0 && 'clients do not renew locks when `hold` is set' }),
   create({ options, random }) {
     const locks = Array.from({ length: Math.ceil(options.locks) }, (_, index) => `lock${index + 1}`);
     /** The locks that clients hold, as a queue: the holder that acted last is at the end. */

@@ -24,7 +24,7 @@ export default defineWorkload({
     'Writes each register once and reads groups of them in one transaction. All clients must agree on which write came first.',
   options: z.object({
     keys: numberOption(2, { min: 1 }).describe('number of register groups in use at a time'),
-    size: wholeNumber(3, { min: 2 }).describe('registers in each group'),
+    size: wholeNumber(3, { min: 2 }).describe('number of registers in each group'),
     uses: numberOption(12, { min: 1 }).describe(
       'number of transactions on a group of registers before clients move to a new group',
     ),
@@ -35,7 +35,7 @@ export default defineWorkload({
   needs: ['txn'],
   onlyTogether: true,
   atHighestRate: { bursts: 'true', size: '4' },
-  ignores: ({ bursts }) => ({ keys: bursts && 'a burst uses one group at a time' }),
+  ignores: ({ bursts }) => ({ keys: bursts && 'with bursts=true, clients use only one register group at a time' }),
   create({ options, random, isolation = 'strict-serializable' }) {
     const { bursts, keys, uses } = options;
     const groups = new RotatingKeys(random.fork('keys'), bursts ? 1 : keys, bursts ? 1 : uses);

@@ -28,11 +28,11 @@ export default defineWorkload({
     'Increments counters and reads groups of them in one transaction. No counter may decrease, and all clients must see them grow in the same order.',
   options: z.object({
     keys: numberOption(2, { min: 1 }).describe('number of counter groups in use at a time'),
-    size: wholeNumber(3, { min: 1 }).describe('counters in each group'),
+    size: wholeNumber(3, { min: 1 }).describe('number of counters in each group'),
     uses: numberOption(200, { min: 1 }).describe(
       'number of operations on a group of counters before clients move to a new group',
     ),
-    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
+    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of operations that are reads'),
   }),
   needs: ['increment', 'txn'],
   onlyTogether: true,

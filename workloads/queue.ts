@@ -5,7 +5,7 @@ export default defineWorkload({
   description:
     'Enqueues and dequeues unique values, and empties the queues at the end. No acknowledged value may be lost.',
   options: z.object({
-    keys: numberOption(5, { min: 1 }).describe('queues in use at a time'),
+    keys: numberOption(5, { min: 1 }).describe('number of queues in use at a time'),
     uses: numberOption(200, { min: 1 }).describe('number of operations on a queue before clients move to a new queue'),
     order: z
       .enum(['fifo', 'any'])

@@ -13,18 +13,18 @@ export default defineWorkload({
   name: 'register',
   description: 'Reads and writes several registers, with compare-and-sets if the system offers them.',
   options: z.object({
-    keys: numberOption(5, { min: 1 }).describe('registers in use at a time'),
+    keys: numberOption(5, { min: 1 }).describe('number of registers in use at a time'),
     uses: numberOption(1000, { min: 1 }).describe(
       'number of operations on a register before clients move to a new register',
     ),
-    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
+    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of operations that are reads'),
     cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of updates that are compare-and-sets'),
     values: z
       .enum(['unique', 'few', 'boundary'])
       .default('unique')
       .meta({ undrawn: ['boundary'] })
       .describe(
-        'unique: every write has its own value; few: all writes share five values; boundary: keys and values such as 0, "" and 2^53',
+        'which values clients write: unique (a new value each time), few (only five different values), or boundary (edge-case keys and values such as 0, "" and 2^53)',
       ),
   }),
   needs: ['read', 'write'],

@@ -15,12 +15,12 @@ export default defineWorkload({
   description:
     'Registers service instances with leases, keeps them alive and discovers them. An instance must be found while its lease is valid, and must disappear soon after the lease expires.',
   options: z.object({
-    services: numberOption(2, { min: 1 }).describe('services in use'),
-    instances: numberOption(5, { min: 1 }).describe(
-      'number of instances of each service that are kept alive at a time',
+    services: numberOption(2, { min: 1 }).describe('number of services that instances register for'),
+    instances: numberOption(5, { min: 1 }).describe('number of live instances per service'),
+    ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("how long an instance's lease lasts if it is not renewed"),
+    discoveries: numberOption(0.5, { min: 0, max: 1 }).describe(
+      'share of operations that look up the instances of a service',
     ),
-    ttl: durationMs(2000).meta({ lifeOf: 'lease' }).describe("time to live of an instance's lease, without renewals"),
-    discoveries: numberOption(0.5, { min: 0, max: 1 }).describe('share of discoveries'),
     renewals: numberOption(40, { min: 1 }).describe(
       'mean number of times that an instance renews its lease before it unregisters or crashes',
     ),

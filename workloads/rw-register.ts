@@ -13,11 +13,11 @@ export default defineWorkload({
   name: 'rw-register',
   description: 'Transactions that read and write several registers. Every write has its own value.',
   options: z.object({
-    keys: numberOption(10, { min: 1 }).describe('registers in use at a time'),
+    keys: numberOption(10, { min: 1 }).describe('number of registers in use at a time'),
     uses: numberOption(200, { min: 1 }).describe(
       'number of reads and writes on a register before clients move to a new register',
     ),
-    steps: wholeNumber(4, { min: 1 }).describe('largest number of steps in a transaction'),
+    steps: wholeNumber(4, { min: 1 }).describe('maximum number of reads and writes in a transaction'),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of transaction steps that are reads'),
   }),
   needs: ['txn'],

@@ -14,9 +14,9 @@ export default defineWorkload({
   name: 'set',
   description: 'Adds unique elements to sets and reads whole sets. No acknowledged element may be lost.',
   options: z.object({
-    keys: numberOption(5, { min: 1 }).describe('sets in use at a time'),
+    keys: numberOption(5, { min: 1 }).describe('number of sets in use at a time'),
     uses: numberOption(200, { min: 1 }).describe('number of operations on a set before clients move to a new set'),
-    reads: numberOption(0.4, { min: 0, max: 1 }).describe('share of reads'),
+    reads: numberOption(0.4, { min: 0, max: 1 }).describe('share of operations that are reads'),
   }),
   needs: ['add', 'read'],
   onlyTogether: true,

@@ -14,14 +14,14 @@ export default defineWorkload({
   description:
     'Transfers money between the accounts of a ledger and reads whole ledgers. The total must stay the same, and no account may be overdrawn.',
   options: z.object({
-    accounts: wholeNumber(5, { min: 2 }).describe('accounts in each ledger'),
+    accounts: wholeNumber(5, { min: 2 }).describe('number of accounts in each ledger'),
     balance: wholeNumber(100, { min: 0 }).describe('initial balance of each account'),
-    amount: wholeNumber(50, { min: 1 }).describe('largest amount of a transfer'),
-    keys: numberOption(5, { min: 1 }).describe('ledgers in use at a time'),
+    amount: wholeNumber(50, { min: 1 }).describe('maximum amount of money that one transfer moves'),
+    keys: numberOption(5, { min: 1 }).describe('number of ledgers in use at a time'),
     uses: numberOption(200, { min: 1 }).describe(
       'number of operations on a ledger before clients move to a new ledger',
     ),
-    reads: numberOption(0.3, { min: 0, max: 1 }).describe('share of reads'),
+    reads: numberOption(0.3, { min: 0, max: 1 }).describe('share of operations that are reads'),
   }),
   needs: ['open', 'read', 'transfer'],
   create({ options, random, promise = 'linearizable' }) {

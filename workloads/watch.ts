@@ -30,9 +30,9 @@ export default defineWorkload({
       'number of items in a topic; up to three of them change in one revision',
     ),
     watchers: numberOption(3, { min: 1 }).describe(
-      'number of watchers of a topic; each watcher resumes where it stopped',
+      'number of watchers per topic; each watcher resumes where it stopped',
     ),
-    watches: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of watches'),
+    watches: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of operations that are watches'),
     restarts: numberOption(0.2, { min: 0, max: 1 }).describe('share of watches that start again from an old revision'),
     progress: numberOption(0, { min: 0, max: 1 }).describe(
       'share of watches that ask the server for a progress notification, and end when it arrives',
@@ -40,7 +40,7 @@ export default defineWorkload({
     life: durationMs(0)
       .meta({ lifeOf: 'watch' })
       .describe(
-        'longest time that a watch stays open, for the third of the clients that use long watches; 0: all watches are brief',
+        'if above 0, a third of the clients keep each watch open for up to this time; otherwise all watches are brief',
       ),
     compactions: numberOption(0.01, { min: 0, max: 0.5 }).describe(
       'share of operations that are compactions, which delete the history before a revision',

@@ -21,7 +21,7 @@ export function requireCopies(behaviours: readonly string[], last: string | unde
   if (!given) return;
   throw new AssayError(
     'unsupported',
-    `nemesis byzantine cannot give this program ${given}: only Assay's own nodes support scripted behaviours`,
+    `nemesis byzantine cannot use ${given} with this program: only Assay's own nodes support scripted behaviours`,
     lie === undefined ? 'Leave out "last".' : `Use ${COPIES.map((name) => `behaviour=${name}`).join(' or ')}.`,
   );
 }

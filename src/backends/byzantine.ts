@@ -13,7 +13,7 @@ export function byzantineAbility(system: System): Ability {
   const { hosted } = nodeTraitsOf(system);
   if (!hosted) {
     return unable(
-      `only the simulator can run two copies of a node of ${name} under one address, or copy its disk at one instant. Try --backend sim`,
+      `to turn a node of ${name} into a traitor, Assay must clone the node or its disk, which only the simulator can do. Try --backend sim`,
     );
   }
   if (hosted.corruptible) return ABLE;

@@ -11,7 +11,7 @@ export interface EncodedRequest {
 
 /** @throws Error if HTTP cannot carry the request */
 export function encodeRequest(request: Request): EncodedRequest {
-  if (!/^[\w-]+$/.test(request.method)) throw new Error(`${JSON.stringify(request.method)} is no method of HTTP`);
+  if (!/^[\w-]+$/.test(request.method)) throw new Error(`${JSON.stringify(request.method)} is not an HTTP method`);
   const method = request.method.toUpperCase();
   const [type, payload] = encodeBody(request) ?? [];
   const headers: Record<string, string> = type === undefined ? {} : { 'content-type': type };

@@ -18,7 +18,8 @@ function limit(drawn: readonly number[]) {
 
 export default defineSystem({
   name: 'etcd-raft',
-  description: 'The unmodified Raft library of etcd 3.4.23 under a small key-value store, in the simulator. Needs Go.',
+  description:
+    'The unmodified Raft library of etcd 3.4.23 with a small key-value store on top, in the simulator. Needs Go.',
   options: z
     .object({
       reads: z
@@ -30,13 +31,13 @@ export default defineSystem({
         ),
       retryReads: flag(true)
         .meta({ drawn: [true, true, false] })
-        .describe('repeat a ReadIndex that has no answer after two ticks'),
+        .describe('resend a ReadIndex request that is still unanswered after two Raft ticks'),
       loop: z
         .enum(['inline', 'apart', 'async'])
         .default('inline')
         .meta({ drawn: ['inline', 'apart', 'async', 'async'] })
         .describe(
-          'how entries are applied: inline (before Advance), apart (on another goroutine, as in etcd) or async (AsyncStorageWrites, from 3.6)',
+          'how entries are applied: inline (before Advance), apart (on another goroutine, as in etcd) or async (AsyncStorageWrites, since version 3.6)',
         ),
       slowThread: z
         .enum(['apply', 'append'])
@@ -49,14 +50,16 @@ export default defineSystem({
         .default('v1')
         .meta({ drawn: ['v1', 'v2', 'joint', 'joint'] })
         .describe(
-          'change members by ConfChange, by ConfChangeV2, or through a joint configuration that the library ends automatically',
+          'how the membership changes: v1 (ConfChange), v2 (ConfChangeV2), or joint (a joint configuration that the library leaves automatically)',
         ),
       stepDownOnRemoval: flag(true).describe(
-        'StepDownOnRemoval (from 3.6): a removed leader steps down instead of transferring its leadership',
+        'StepDownOnRemoval (since version 3.6): a removed leader steps down instead of transferring its leadership',
       ),
-      forwardProposals: flag(true).describe('the opposite of DisableProposalForwarding'),
+      forwardProposals: flag(true).describe(
+        'followers forward proposals to the leader; false sets DisableProposalForwarding',
+      ),
       detectFailures: flag(false).describe(
-        'call ReportUnreachable, or ForgetLeader (from 3.6), when a server is silent',
+        'when a peer stops responding, notify the library with ReportUnreachable or ForgetLeader (since version 3.6)',
       ),
       preVote: flag(false).describe('PreVote: ask for votes before raising the term'),
       checkQuorum: flag(true).describe('CheckQuorum: leaders step down without a majority'),
@@ -64,21 +67,27 @@ export default defineSystem({
         'shortest election timeout; ElectionTick is this time divided by the heartbeat interval',
       ),
       heartbeatMs: durationMs(100).describe('time between Raft ticks; the leader sends a heartbeat on each tick'),
-      snapshotEntries: wholeNumber(50, { min: 1 }).describe('applied entries between snapshots'),
+      snapshotEntries: wholeNumber(50, { min: 1 }).describe('number of entries that a node applies between snapshots'),
       trailingEntries: wholeNumber(20, { min: 0 }).describe(
         'number of entries that stay in the log after a snapshot covers them',
       ),
-      maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe('MaxSizePerMsg; an entry has about 70 bytes'),
-      maxMessagesInFlight: wholeNumber(16, { min: 1 }).describe('MaxInflightMsgs'),
-      maxBytesInFlight: limit([0, 100, 1000]).describe(
-        'MaxInflightBytes (from 3.6): 0 for no limit, or at least the size of one message',
+      maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe(
+        'MaxSizePerMsg: maximum size of an append message in bytes; an entry has about 70 bytes',
       ),
-      maxBytesUncommitted: limit([0, 0, 300, 3000]).describe('MaxUncommittedEntriesSize; 0 is no limit'),
+      maxMessagesInFlight: wholeNumber(16, { min: 1 }).describe(
+        'MaxInflightMsgs: maximum number of unacknowledged append messages per follower',
+      ),
+      maxBytesInFlight: limit([0, 100, 1000]).describe(
+        'MaxInflightBytes (since version 3.6): maximum unacknowledged bytes per follower; must be at least the size of one message, or 0 for no limit',
+      ),
+      maxBytesUncommitted: limit([0, 0, 300, 3000]).describe(
+        'MaxUncommittedEntriesSize: maximum bytes of uncommitted entries on the leader; 0 means no limit',
+      ),
       maxBytesApplying: limit([0, 1, 200]).describe(
         'maximum bytes of committed entries in one Ready (MaxCommittedSizePerReady); 0 uses the size limit of a message',
       ),
       native: NATIVE_OPTION,
-      source: sourceOption('etcd-io/raft, or of etcd 3.4 or 3.5,'),
+      source: sourceOption('etcd-io/raft, etcd 3.4 or etcd 3.5'),
     })
     .refine(({ electionTimeoutMs, heartbeatMs }) => 2 * heartbeatMs <= electionTimeoutMs, {
       path: ['heartbeatMs'],

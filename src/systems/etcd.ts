@@ -40,7 +40,7 @@ const optionsSchema = z
     reads: z
       .enum(['linearizable', 'serializable'])
       .default('linearizable')
-      .describe('serializable reads ask one member only and may be stale'),
+      .describe('consistency of reads; a serializable read asks only one member and may be stale'),
     heartbeat: durationMs(100).describe("the leader's heartbeat interval"),
     release: z
       .string()
@@ -50,10 +50,14 @@ const optionsSchema = z
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
     // etcd 3.4 keeps 5,000 entries behind a snapshot, and has no flag for that. But it loads none of them at a start.
     snapshotCount: wholeNumber(100_000, { min: 2 }).describe(
-      'entries between snapshots; before etcd 3.6, only a restarted leader sends a snapshot in a short run',
+      'number of log entries between snapshots; in short runs of etcd 3.5 or older, a leader sends a snapshot to a follower only after the leader has restarted',
     ),
-    catchUpEntries: wholeNumber(5000, { min: 1 }).describe('entries that stay in the log after a snapshot (from 3.6)'),
-    compactionBatch: wholeNumber(1000, { min: 1 }).describe('revisions that a compaction deletes at a time (from 3.6)'),
+    catchUpEntries: wholeNumber(5000, { min: 1 }).describe(
+      'number of entries that stay in the log after a snapshot (since version 3.6)',
+    ),
+    compactionBatch: wholeNumber(1000, { min: 1 }).describe(
+      'number of revisions that a compaction deletes per batch (since version 3.6)',
+    ),
     defragment: DEFRAGMENTS,
     preVote: z
       .enum(['default', 'true', 'false'])
@@ -67,7 +71,7 @@ const optionsSchema = z
       .enum(['5ms', '100ms', '2s', '30s'])
       .default('100ms')
       .describe('time after which etcd commits its database file; a restart replays later changes from the log'),
-    ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'binary of etcd' }),
+    ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'etcd binary' }),
   })
   .refine(...ONE_SERVER)
   .refine(({ release, image, bin }) => release === OWN_RELEASE || (image ?? bin) === undefined, {
@@ -147,7 +151,7 @@ export default defineSystem({
     varies: [...Object.keys({ ...FLAGS, ...VARIABLES }), 'defragment'],
     unfit({ heartbeat, election }, run) {
       for (const [option, value] of Object.entries({ heartbeat, election })) {
-        if (value < 1 || !Number.isInteger(value)) return { option, reason: 'etcd takes whole milliseconds' };
+        if (value < 1 || !Number.isInteger(value)) return { option, reason: 'etcd accepts only whole milliseconds' };
       }
       if (election > MAX_ELECTION_MS) return { option: 'election', reason: 'etcd does not start with more than 50 s' };
       const unfit = electionTimeoutUnfit('election', election, run);
@@ -156,10 +160,10 @@ export default defineSystem({
       // lost answer until it times out.
       const { operationTimeoutMs, recoveryMs } = run;
       if (operationTimeoutMs + 2 * election <= recoveryMs) return undefined;
-      const waits = `clients may wait ${operationTimeoutMs}ms for a lost answer (--operation-timeout) and an election`;
+      const waits = `clients may wait ${operationTimeoutMs}ms for a lost answer (--operation-timeout), plus the time for an election,`;
       return {
         option: 'election',
-        reason: `${waits} before they ask again, and --recovery ends after ${recoveryMs}ms`,
+        reason: `${waits} before they retry, but --recovery ends after ${recoveryMs}ms`,
       };
     },
   },

@@ -19,7 +19,8 @@ function electionMs({ electionTimeoutMs }: { electionTimeoutMs: number }): numbe
 
 export default defineSystem({
   name: 'hashicorp-raft',
-  description: 'The unmodified library hashicorp/raft 1.1.2 under a small key-value store, in the simulator. Needs Go.',
+  description:
+    'The unmodified library hashicorp/raft 1.1.2 with a small key-value store on top, in the simulator. Needs Go.',
   options: z.object({
     reads: z
       .enum(['log', 'verify-leader'])
@@ -29,12 +30,16 @@ export default defineSystem({
       'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of this time',
     ),
     commitTimeoutMs: durationMs(500).describe('CommitTimeout: how often an idle leader sends its commit index'),
-    snapshotIntervalMs: durationMs(1000).describe('SnapshotInterval: time between checks of whether a snapshot is due'),
-    snapshotEntries: wholeNumber(50, { min: 1 }).describe('SnapshotThreshold: entries between snapshots'),
-    trailingEntries: wholeNumber(20, { min: 0 }).describe(
-      'TrailingLogs: entries that stay in the log after a snapshot',
+    snapshotIntervalMs: durationMs(1000).describe(
+      'SnapshotInterval: how often a node checks whether a snapshot is due',
     ),
-    maxEntriesPerMessage: wholeNumber(64, { min: 1, max: 1024 }).describe('MaxAppendEntries'),
+    snapshotEntries: wholeNumber(50, { min: 1 }).describe('SnapshotThreshold: number of log entries between snapshots'),
+    trailingEntries: wholeNumber(20, { min: 0 }).describe(
+      'TrailingLogs: number of entries that stay in the log after a snapshot',
+    ),
+    maxEntriesPerMessage: wholeNumber(64, { min: 1, max: 1024 }).describe(
+      'MaxAppendEntries: maximum number of entries in one AppendEntries request',
+    ),
     pipeline: flag(true)
       .meta({ drawn: [true, true, true, false] })
       .describe("pipeline AppendEntries requests, as the library's own transport does"),
@@ -49,17 +54,21 @@ export default defineSystem({
       ),
     maxMessagesInFlight: wholeNumber(2, { min: 2 })
       .meta({ drawn: [2, 3, 130] })
-      .describe('MaxRPCsInFlight of NetworkTransport (from 1.5)'),
+      .describe(
+        'MaxRPCsInFlight (since version 1.5): maximum number of unanswered requests in a NetworkTransport pipeline',
+      ),
     preVote: flag(true)
       .meta({ drawn: [true, false, false] })
-      .describe('the opposite of PreVoteDisabled (from 1.7)'),
-    batchApply: flag(false).describe('BatchApplyCh (from 1.3)'),
+      .describe('ask for votes before raising the term; false sets PreVoteDisabled (since version 1.7)'),
+    batchApply: flag(false).describe(
+      'BatchApplyCh (since version 1.3): buffer Apply calls, so that the leader can commit them in batches',
+    ),
     logStore: z
       .enum(['plain', 'cached', 'monotonic', 'commit-tracking'])
       .default('plain')
       .meta({ drawn: ['plain', 'cached', 'cached', 'cached', 'monotonic', 'commit-tracking'] })
       .describe(
-        'kind of log store: plain, with a LogCache, as a MonotonicLogStore (from 1.5), or for RestoreCommittedLogs (after 1.7)',
+        'kind of log store: plain, cached (LogCache), monotonic (MonotonicLogStore, since version 1.5), or commit-tracking (RestoreCommittedLogs, after 1.7)',
       ),
     writeErrors: z
       .enum(['return', 'exit'])
@@ -69,10 +78,12 @@ export default defineSystem({
     machine: z
       .enum(['plain', 'batching', 'configuration-store'])
       .default('plain')
-      .describe('the optional interface of the FSM'),
+      .describe(
+        'which optional interface the state machine implements: plain (none), batching (BatchingFSM) or configuration-store (ConfigurationStore)',
+      ),
     retainedSnapshots: wholeNumber(2, { min: 1 })
       .meta({ drawn: [1, 2] })
-      .describe('snapshots that FileSnapshotStore keeps'),
+      .describe('number of snapshots that FileSnapshotStore keeps'),
     snapshotPadding: wholeNumber(1_500_000, { min: 0 })
       .meta({ drawn: [0, ...Array(7).fill(1_500_000)] })
       .describe('bytes of padding in each snapshot sent over TCP, so that the snapshot fills the socket buffers'),
@@ -80,7 +91,7 @@ export default defineSystem({
       .enum(['none', 'calls', 'restarts'])
       .default('none')
       .describe(
-        'extra library calls that nodes make occasionally: Snapshot and ReloadConfig, and optionally a follower restart (Shutdown, NewRaft)',
+        'extra library calls that nodes make occasionally: none, calls (Snapshot and ReloadConfig), or restarts (followers also restart with Shutdown and NewRaft)',
       ),
     native: NATIVE_OPTION,
     source: sourceOption('hashicorp/raft'),

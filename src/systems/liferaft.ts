@@ -12,9 +12,11 @@ const FORGETS: Weakness = {
 export default defineSystem({
   name: 'liferaft',
   description:
-    'The unmodified npm package @markwylde/liferaft under a small key-value store, in the simulator. Needs that package and memdown installed.',
+    'The unmodified npm package @markwylde/liferaft with a small key-value store on top, in the simulator. Needs that package and memdown installed.',
   options: z.object({
-    electionTimeoutMs: durationMs(150).describe('"election min"; "election max" is twice as long'),
+    electionTimeoutMs: durationMs(150).describe(
+      'shortest election timeout ("election min"); the longest ("election max") is twice that',
+    ),
     heartbeatMs: durationMs(50).describe("time between a leader's heartbeats"),
   }),
   offers: OFFERS,

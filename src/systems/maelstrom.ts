@@ -56,7 +56,7 @@ function programOf({ bin, args = '', lockStep, native }: Options): Program {
   if (bin) return { file: bin, args: wordsOf(args), lockStep, native };
   throw new AssayError(
     'bad-option',
-    'maelstrom needs the program of a node',
+    'maelstrom needs the program that each node runs',
     'Name it: --bin ./node.py. `assay new node NAME --language python` creates an example node.',
   );
 }

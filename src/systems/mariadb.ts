@@ -62,7 +62,7 @@ const optionsSchema = z
       ),
     ...ownServerOptions({
       image: 'mariadbd and Galera, as in the official image',
-      bin: "binary of mariadbd, of the same version as Debian's package",
+      bin: "mariadbd binary (same version as Debian's package)",
     }),
   })
   .refine(...ONE_SERVER);

@@ -13,7 +13,9 @@ const defaults = DEFAULT_MULTI_RAFT_OPTIONS;
 
 const options = z
   .object({
-    groups: wholeNumber(defaults.groups, { min: 1, max: 1000 }).describe('Raft groups that share the keys'),
+    groups: wholeNumber(defaults.groups, { min: 1, max: 1000 }).describe(
+      'number of Raft groups; the keys are divided among them',
+    ),
     rebalanceMs: durationMs(defaults.rebalanceMs).describe('how often a key range is split or moved; 0 means never'),
     mutant: mutantOption(MULTI_RAFT_MUTANTS),
     reads: z

@@ -27,7 +27,7 @@ const optionsSchema = z
     reads: z
       .enum(['confirmed', 'leader', 'any'])
       .default('confirmed')
-      .describe('which node answers reads; only confirmed reads are never stale'),
+      .describe('how reads are served; the values "leader" and "any" may return stale data'),
     history: wholeNumber(1, { min: 1, max: 64 }).describe(
       'number of values that the bucket keeps for each key; a write deletes the oldest',
     ),
@@ -39,8 +39,10 @@ const optionsSchema = z
       ),
     paddingBytes: wholeNumber(0, { min: 0, max: 1_000_000 })
       .meta({ drawn: [0, 250_000] })
-      .describe('padding added to each value; NATS takes a snapshot after 8 MiB, or after two minutes'),
-    ...ownServerOptions({ image: 'nats-server', bin: 'binary of nats-server' }),
+      .describe(
+        'bytes of padding added to each value to trigger snapshots sooner; NATS takes a snapshot after 8 MiB of writes, or after two minutes',
+      ),
+    ...ownServerOptions({ image: 'nats-server', bin: 'nats-server binary' }),
   })
   .refine(...ONE_SERVER);
 

@@ -14,13 +14,15 @@ const options = z
   .object({
     mutant: mutantOption(PARALLEL_RAFT_MUTANTS),
     lookBehind: numberOption(defaults.lookBehind, { min: 1 }).describe(
-      'how many earlier entries an entry may overtake, if it does not conflict with them',
+      'maximum number of earlier, non-conflicting entries that an entry may overtake',
     ),
     ...timeoutOptions(defaults),
     resendMs: durationMs(defaults.resendMs).describe(
-      'how long a later message may overtake an entry before the leader treats the entry as lost and resends it',
+      'how much message reordering the leader tolerates: it resends an unacknowledged entry once a follower answers a message that was sent this much later',
     ),
-    snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe('executed entries between snapshots'),
+    snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe(
+      'number of entries that a node executes between snapshots',
+    ),
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(
       'number of entries that stay in the log after a snapshot covers them',
     ),

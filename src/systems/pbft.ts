@@ -39,7 +39,9 @@ const options = z
     reads: z
       .enum(PBFT_READ_MODES)
       .default('ordered')
-      .describe('how reads are served: ordered like other requests, or at once by a quorum that agrees (§5.1.3)'),
+      .describe(
+        'how reads are served: ordered like other requests, or answered immediately and accepted if a quorum of replies match (§5.1.3)',
+      ),
     faultyClients: flag(false).describe(
       'whether clients first send each request with MACs that are wrong for f replicas; no effect with signatures',
     ),
@@ -59,7 +61,9 @@ const options = z
     statusMs: durationMs(defaults.statusMs).describe(
       'time between status messages, which tell other replicas what to send again',
     ),
-    checkpointInterval: numberOption(defaults.checkpointInterval, { min: 1 }).describe('batches between checkpoints'),
+    checkpointInterval: numberOption(defaults.checkpointInterval, { min: 1 }).describe(
+      'number of request batches between checkpoints',
+    ),
     logWindow: numberOption(defaults.logWindow, { min: 2 }).describe(
       'maximum number of sequence numbers in use above the stable checkpoint',
     ),
@@ -72,7 +76,7 @@ const options = z
     ),
     stateChunkCharacters: wholeNumber(defaults.stateChunkCharacters, { min: 128, max: 1_000_000 })
       .meta({ drawn: [1024, 1024, defaults.stateChunkCharacters] })
-      .describe('size of the chunks in which a state is sent'),
+      .describe('chunk size for state transfers between replicas'),
     maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
       .meta({ drawn: false })
       .describe(
@@ -122,7 +126,11 @@ export default defineSystem({
   },
   client: (context) => {
     const { identities } = context;
-    if (!identities) throw new AssayError('harness', 'clients of pbft need keys, and this cluster makes none');
+    if (!identities)
+      throw new AssayError(
+        'harness',
+        'clients of pbft need keys to authenticate their requests, but this cluster does not generate keys',
+      );
     const patch = patchOf(PBFT_MUTANTS, context.options.mutant);
     return new (patched({ PbftClient }, 'src/systems/pbft/client.ts', patch).PbftClient)({ ...context, identities });
   },
@@ -182,7 +190,10 @@ export default defineSystem({
         return { option: 'retryMs', reason: `${givenUp}, before they ask any replica other than the primary` };
       }
       if (2 * batchIntervalMs >= operationTimeoutMs) {
-        return { option: 'batchIntervalMs', reason: `${givenUp}, and may wait for two batches` };
+        return {
+          option: 'batchIntervalMs',
+          reason: `${givenUp}, but a request may have to wait for two batch intervals`,
+        };
       }
       return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
     },

@@ -11,24 +11,34 @@ const optionsSchema = z
   .object({
     electionTimeoutMs: durationMs(400)
       .meta({ unit: 'ms', drawn: false })
-      .describe('raftMinTimeout; the other timeouts scale with this value'),
+      .describe('raftMinTimeout: the shortest election timeout; the other timeouts scale with this value'),
     fallbackMs: durationMs(30_000)
       .meta({ unit: 'ms', drawn: ['1s', '3s'] })
       .describe('leaderFallbackTimeout: a leader steps down after this time without a majority'),
-    snapshotEntries: wholeNumber(5000, { min: 2 }).describe('logCompactionMinEntries: entries between snapshots'),
+    snapshotEntries: wholeNumber(5000, { min: 2 }).describe(
+      'logCompactionMinEntries: number of log entries between snapshots',
+    ),
     snapshotPartBytes: wholeNumber(65_536, { min: 32 }).describe(
-      'logCompactionBatchSize: the size of the parts in which a snapshot is sent',
+      'logCompactionBatchSize: chunk size for sending a snapshot',
     ),
     maxBytesPerMessage: wholeNumber(65_536, { min: 1 })
       .meta({ drawn: [32, 256, 1024] })
-      .describe('appendEntriesBatchSizeBytes; a larger entry is sent in parts'),
-    batch: flag(true).describe('appendEntriesUseBatch: entries wait for the next heartbeat'),
+      .describe('appendEntriesBatchSizeBytes: size limit for a batch of entries; a larger entry is sent in parts'),
+    batch: flag(true).describe(
+      'appendEntriesUseBatch: the leader sends new entries with its next heartbeat instead of immediately',
+    ),
     fork: flag(true).describe('useFork: a child process writes the snapshot'),
-    files: flag(true).describe('journalFile and fullDumpFile; without them, a node must not restart'),
+    files: flag(true).describe(
+      'store the log and snapshots on disk (journalFile and fullDumpFile); if false, a node must not restart',
+    ),
     waitForLeader: flag(false).describe('commandsWaitLeader: a node queues requests until it knows a leader'),
     readOnlyNodes: flag(false).describe('each server also runs a read-only node, which gets every second request'),
-    source: z.string().min(1).optional().describe('a checkout of bakwc/PySyncObj'),
-    ...ownServerOptions({ image: 'python3 and PySyncObj', bin: 'folder of the package pysyncobj' }),
+    source: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('test your own copy of the library: the path to a checkout of bakwc/PySyncObj'),
+    ...ownServerOptions({ image: 'python3 and PySyncObj', bin: 'pysyncobj package folder' }),
   })
   .refine(...ONE_SERVER)
   .refine(({ source, image, bin }) => source === undefined || (image ?? bin) === undefined, {

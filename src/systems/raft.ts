@@ -27,12 +27,14 @@ const options = z
     clockDriftBound: numberOption(defaults.clockDriftBound, { min: 1 }).describe(
       'how much faster one clock may run than another before leases are unsafe',
     ),
-    snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe('applied entries between snapshots'),
+    snapshotEntries: numberOption(defaults.snapshotEntries, { min: 1 }).describe(
+      'number of entries that a node applies between snapshots',
+    ),
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(
       'number of entries that stay in the log after a snapshot covers them',
     ),
     snapshotChunkCharacters: wholeNumber(defaults.snapshotChunkCharacters, { min: 128 }).describe(
-      'size of the chunks in which a snapshot is sent',
+      'chunk size for sending a snapshot',
     ),
     maxEntriesPerMessage: wholeNumber(defaults.maxEntriesPerMessage, { min: 1 }).describe(
       'maximum number of entries in one AppendEntries',
@@ -40,7 +42,9 @@ const options = z
     membershipChanges: z
       .enum(MEMBERSHIP_CHANGES)
       .default(defaults.membershipChanges)
-      .describe('add and remove one server at a time, or any number through joint consensus (thesis §4)'),
+      .describe(
+        'how the membership changes: one server at a time, or several at once through joint consensus (thesis §4)',
+      ),
     messageVersion: wholeNumber(defaults.messageVersion, { min: 1, max: 2 }).describe(
       'version of the messages that nodes send: in version 1, a rejection does not say where the two logs differ',
     ),
@@ -59,7 +63,7 @@ const options = z
   })
   .refine(({ reads, checkQuorum }) => reads !== 'lease' || checkQuorum, {
     path: ['checkQuorum'],
-    message: 'is required by leases: without it, voters do not wait for a lease to end (thesis §6.4.1)',
+    message: 'must be true for lease reads: otherwise voters do not wait for a lease to end (thesis §6.4.1)',
   })
   .refine(...HEARTBEAT_FIRST);
 

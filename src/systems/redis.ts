@@ -20,7 +20,7 @@ const optionsSchema = z
       .describe(
         'how a replica becomes master: sentinel (a majority of Sentinels promotes it), watchdog (it promotes itself when it reaches no master, and clients prefer their own node), or none (no failover)',
       ),
-    sentinel: flag(true).describe('false is the same as --failover none'),
+    sentinel: flag(true).describe('whether automatic failover is enabled; false is the same as --failover none'),
     replicas: z.coerce
       .number()
       .int()
@@ -30,7 +30,7 @@ const optionsSchema = z
     appendfsync: z
       .enum(['always', 'everysec'])
       .default('always')
-      .describe('when a write reaches the disk: before its answer, or up to a second later'),
+      .describe('when a write reaches the disk: before Redis replies, or up to a second later'),
     wait: z.coerce
       .number()
       .int()
@@ -38,13 +38,13 @@ const optionsSchema = z
       .default(0)
       .describe('number of replicas that must acknowledge a write before it counts as successful (WAIT)'),
     rewriteBytes: wholeNumber(64 * 2 ** 20, { min: 1024 }).describe(
-      'size from which the append-only file is rewritten',
+      'Redis rewrites (compacts) its append-only file only after the file has grown to this many bytes',
     ),
     disklessSync: z
       .enum(['yes', 'no'])
       .default('yes')
       .describe('whether a master sends a full copy of its data to a replica without writing the copy to disk first'),
-    ...ownServerOptions({ image: 'redis-server', bin: 'binary of redis-server' }),
+    ...ownServerOptions({ image: 'redis-server', bin: 'redis-server binary' }),
   })
   .refine(...ONE_SERVER);
 

@@ -63,11 +63,11 @@ async function execute(client: Client, { f, key, value = null }: Operation, loca
 const reads = z.enum(['linearizable', 'local']).default('linearizable');
 const optionsSchema = z
   .object({
-    reads: reads.describe('local reads ask one server only and may be stale'),
+    reads: reads.describe('consistency of reads; a local read asks only one server and may be stale'),
     snapCount: wholeNumber(100_000, { min: 4 }).describe('maximum number of transactions between snapshots'),
     ...ownServerOptions({
       image: 'zkServer.sh on its PATH',
-      bin: 'folder of a release of ZooKeeper, which has lib/*.jar',
+      bin: 'ZooKeeper release folder (with lib/*.jar)',
     }),
   })
   .refine(...ONE_SERVER);

@@ -203,10 +203,10 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
       ...['delete', 'continue', 'reverse-stepi', 'set var $pc = 0'],
     ]);
     expect(output).toContain('Set a breakpoint or a watchpoint to go back to.');
-    expect(output).toContain('n2 has no earlier hit in this run');
+    expect(output).toContain('n2 hit no breakpoint or watchpoint earlier in this run');
     expect(output).toContain('Assay can watch two aligned words of 8 bytes at a time.');
     expect(output).toContain('The run ends here');
-    expect(output).toContain('not over its last system call');
+    expect(output).toContain('cannot step back past its last system call');
     expect(output).toContain('the thread is in a system call');
     expect(output).toContain(SAME);
   });

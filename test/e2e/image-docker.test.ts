@@ -72,7 +72,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
   inTurn(it)('needs an engine once for a named image', async () => {
     const { command } = await project();
     const named = await command(['run', 'etcd', '--backend', 'sim', '--image', 'etcd:0'], NO_ENGINE);
-    expect(named.stderr).toMatch(/the image of etcd needs a Docker engine once/);
+    expect(named.stderr).toMatch(/needs a Docker engine once to get the image of etcd/);
   });
 
   inTurn(it)(

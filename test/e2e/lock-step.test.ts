@@ -75,7 +75,7 @@ describe('a node that misbehaves', () => {
     ends('exit 1', 'it ended in its first step'));
 
   it('and garbles a line of lock-step is told the right ones', () =>
-    ends(`echo '{"idle":true,"wake":5}'; read -r line`, 'The lines of lock-step are'));
+    ends(`echo '{"idle":true,"wake":5}'; read -r line`, 'the valid control lines are'));
 
   inTurn(it)('and logs for ever spins', () => ends('yes >&2', 'runs in a busy loop without waiting'));
 

@@ -54,7 +54,7 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
       expect((await build({ dockerfile })).tag).toBe(tag);
 
       writeFileSync(dockerfile, 'FROM scratch\nCOPY deep/greeting /\n');
-      await expect(build({ dockerfile })).rejects.toThrow("does not extend the image with Assay's tools");
+      await expect(build({ dockerfile })).rejects.toThrow("is not based on Assay's tools image");
     },
     120_000,
   );

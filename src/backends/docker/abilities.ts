@@ -45,7 +45,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     'late-requests': unable(
       "clients connect directly to a container's port, so nothing can delay a request. Try --backend sim",
     ),
-    'disk-error': unable('a real disk cannot fail one chosen call. Try --backend sim'),
+    'disk-error': unable('Assay cannot make one specific write or sync fail on a real disk. Try --backend sim'),
     'slow-apply': unable("only the simulator slows a node's state machine. Try --backend sim"),
     reset: unable('in Docker, Assay cannot see when a server writes to a connection. Try --backend sim'),
   };
@@ -71,7 +71,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
   }
   if (!nodeTraitsOf(system).hosted) {
     abilities['clock-rate'] = unable(
-      `in Docker, only Assay's own nodes can change their clock rate, and those of ${system.name} cannot`,
+      `in Docker, Assay can change the clock rate only for TypeScript state machines, not for ${system.name}`,
     );
   }
   const { immune } = server;

@@ -40,7 +40,10 @@ export const dockerBackend: Backend = {
       const { whyNoOwnDisk } = await import('./containers/own-disk.js');
       const reason = await whyNoOwnDisk(engine);
       if (reason !== undefined) {
-        refuse(onOwnDisk, `containers of this engine cannot have disks of their own (${reason}). See \`assay doctor\``);
+        refuse(
+          onOwnDisk,
+          `this Docker engine cannot give containers disks of their own (${reason}). See \`assay doctor\``,
+        );
       }
     }
     if (named) {

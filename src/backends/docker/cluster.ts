@@ -456,8 +456,7 @@ export class DockerCluster implements Cluster {
     for (const node of this.machines.values()) {
       // Ignore a failure of this check: if the engine is broken, other requests to it fail too and report the error.
       if (node.server === name) node.process.examine().catch(() => undefined);
-      if (node.sidecar === name)
-        this.lose(containerLost(`The sidecar of ${node.id}, which holds its network,`, exitCode));
+      if (node.sidecar === name) this.lose(containerLost(`The network sidecar container of ${node.id}`, exitCode));
     }
   }
 
@@ -514,7 +513,7 @@ export class DockerCluster implements Cluster {
         const what =
           silent.length > 0
             ? `${silent.join(', ')} did not answer ${within}`
-            : `the nodes agreed on no leader ${within} (${describeAnswers(statuses)})`;
+            : `the nodes did not agree on a leader ${within} (${describeAnswers(statuses)})`;
         throw await this.notReady(what, silent, 'If the server needs more time, raise --start-timeout. ');
       }
       await wait(50);

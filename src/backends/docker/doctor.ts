@@ -17,20 +17,19 @@ const KERNEL_TRIALS: readonly { name: string; command: string; wayOut: string }[
   {
     name: 'iptables cuts',
     command: 'iptables -A INPUT -s 192.0.2.1 -j DROP',
-    wayOut: 'Partitions need it: load the kernel modules nf_tables and xt_* on the host of the engine.',
+    wayOut: 'Partitions need it: load the kernel modules nf_tables and xt_* on the Docker host.',
   },
   {
     name: 'iptables loss',
     command: 'iptables -A INPUT -s 192.0.2.1 -m statistic --mode random --probability 0.5 -j DROP',
-    wayOut: 'packet:kind=loss needs it: load the kernel module xt_statistic on the host of the engine.',
+    wayOut: 'packet:kind=loss needs it: load the kernel module xt_statistic on the Docker host.',
   },
   {
     name: 'iptables redirection',
     command:
       'iptables -t nat -A OUTPUT -p tcp -d 192.0.2.1 --dport 1 -m owner ! --uid-owner 1 -j REDIRECT --to-ports 2 && ' +
       'iptables -A OUTPUT -p tcp -d 192.0.2.1 -j REJECT --reject-with tcp-reset',
-    wayOut:
-      'packet:kind=delay needs it: load the modules xt_owner, xt_REDIRECT and ipt_REJECT on the host of the engine.',
+    wayOut: 'packet:kind=delay needs it: load the modules xt_owner, xt_REDIRECT and ipt_REJECT on the Docker host.',
   },
   {
     name: 'wall clock',
@@ -75,7 +74,7 @@ async function describeBase(engine: Engine): Promise<string> {
   throw new AssayError(
     'not-found',
     `${name} is not present`,
-    `The first run pulls it from its registry. ${wayToBase()}`,
+    `The first run pulls the image from its registry. ${wayToBase()}`,
   );
 }
 
@@ -115,9 +114,9 @@ async function tryDisk(engine: Engine): Promise<Requirement> {
   const reason = await whyNoOwnDisk(engine);
   if (reason === undefined) return { name: 'disks of servers', ok: true, detail: 'tried, works' };
   const wayOut =
-    'Only disk faults and power failures of servers such as etcd need this. The host of the engine ' +
-    'must have loop devices and ext4, and containers must be allowed to mount (not under a rootless ' +
-    'engine).';
+    'Only disk faults and power failures of servers such as etcd need this. The Docker host ' +
+    'must have loop devices and ext4, and containers must be allowed to mount file systems, ' +
+    'which rootless Docker forbids.';
   return { name: 'disks of servers', ok: false, detail: reason, wayOut };
 }
 

@@ -27,7 +27,7 @@ export async function whyNoLibraries(
   const { server } = await imagesOf(engine, system, () => undefined, [options]);
   const key = JSON.stringify([engine.name, system.name, await imageId(engine, server.tag)]);
   const reason = await getOrAdd(answers, key, () => tryLibraries(engine, system, options));
-  return reason && `the library that injects this fault has no effect on the server of the image ${name}: ${reason}`;
+  return reason && `the library that injects this fault has no effect on the server in the image ${name}: ${reason}`;
 }
 
 async function tryLibraries(engine: Engine, system: System, systemOptions: unknown): Promise<string | undefined> {
@@ -46,6 +46,6 @@ async function tryLibraries(engine: Engine, system: System, systemOptions: unkno
     return cluster.whyNoLibraries;
   } catch (error) {
     if (!(error instanceof AssayError) || error.code !== 'not-ready') throw error;
-    return `it did not start with the library (${error.message})`;
+    return `the server did not start with the library (${error.message})`;
   }
 }

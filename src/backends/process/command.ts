@@ -65,7 +65,7 @@ function binaryOf(name: string, file: string): string {
   const head = orUndefined(() => readPart(file, 0, 512).toString());
   if (head === undefined) return file;
   if (/^\uFEFF#!/.test(head)) {
-    throw cannotStart(name, 'a byte order mark precedes its `#!`', 'Save it as UTF-8 without BOM.');
+    throw cannotStart(name, 'a byte order mark precedes its `#!`', 'Save the script as UTF-8 without BOM.');
   }
   if (!head.startsWith('#!')) {
     if (head.startsWith('PK\x03\x04')) {
@@ -80,12 +80,12 @@ function binaryOf(name: string, file: string): string {
   }
   const [line = ''] = head.slice(2).split('\n');
   if (line.endsWith('\r')) {
-    throw cannotStart(name, 'its `#!` line ends in CRLF, as on Windows', 'Save it with LF line endings.');
+    throw cannotStart(name, 'its `#!` line ends in CRLF, as on Windows', 'Save the script with LF line endings.');
   }
   const [interpreter = '', ...words] = line.trim().split(/[ \t]+/);
   if (interpreter === '') throw cannotStart(name, 'its `#!` line names no interpreter', firstLineFor(name));
   const missing = (what: string) =>
-    cannotStart(name, `its \`#!\` line names ${what}`, `Install it, or change the line \`#!${line}\`.`);
+    cannotStart(name, `its \`#!\` line names ${what}`, `Install the interpreter, or change the line \`#!${line}\`.`);
   if (!isExecutable(interpreter)) throw missing(`${interpreter}, which is not an executable file on this machine`);
   if (basename(interpreter) !== 'env') return interpreter;
   const [first = '', second = ''] = words;
@@ -105,7 +105,7 @@ function firstLineFor(name: string): string {
   const interpreter = INTERPRETERS[name.slice(name.lastIndexOf('.') + 1)];
   return interpreter === undefined
     ? 'Compile the program and pass the executable. If it is a script, begin it with a line such as: #!/usr/bin/env python3'
-    : `Begin it with the line: #!/usr/bin/env ${interpreter}`;
+    : `Begin the script with the line: #!/usr/bin/env ${interpreter}`;
 }
 
 /** The absolute path of a command. */

@@ -27,7 +27,7 @@ export function abilitiesFor(
   );
   const copies: Ability =
     program && !program.knowsTraitors
-      ? unable(`the protocol of ${system.name} cannot tell twins apart: its node lacks \`knowsTraitors\``)
+      ? unable(`${system.name} does not support traitors, because the node in its adapter lacks \`knowsTraitors\``)
       : { able: true, onlyCopies: true };
   return {
     cut: ABLE,

@@ -89,7 +89,11 @@ class SimCluster implements Cluster {
     if (image || (guest && !runsInContainer)) {
       const wayOut =
         "Name the port in `ports` of the adapter's node: the clients then run in a separate process. If the adapter uses `lineClient` or `tcpConnection`, also call `context.address` at the start of `client`.";
-      throw new AssayError('unsupported', 'the simulator did not expect this adapter to open connections', wayOut);
+      throw new AssayError(
+        'unsupported',
+        'this adapter opens its own connections, but the simulator did not detect that before the run',
+        wayOut,
+      );
     }
     throw new AssayError(
       'plugin',

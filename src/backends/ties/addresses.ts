@@ -9,7 +9,8 @@ export function neighbourOf(address: string, last: number): string {
 
 /** Why a machine cannot have a fixed address, if another has `first`. It continues "the address …". */
 export function whyNotAddress(address: string, first: string): string | undefined {
-  if (/^(0|127|22[4-9]|2[3-5]\d)\.|\.(0|255)$/.test(address)) return 'is reserved in a network of 256 addresses';
+  if (/^(0|127|22[4-9]|2[3-5]\d)\.|\.(0|255)$/.test(address))
+    return 'is reserved (for example as a loopback, network or broadcast address)';
   const rangeOf = (each: string): string => each.split('.', 2).join('.');
   return rangeOf(address) === rangeOf(first)
     ? undefined
@@ -31,8 +32,13 @@ export function fixedAddresses(
   const owners = new Map<string, MachineId>();
   for (const { id, address } of machines) {
     if (!address) continue;
-    const why = owners.has(address) ? `is also that of ${owners.get(address)}` : whyNotAddress(address, first);
-    if (why) throw new AssayError('plugin', `the address ${address} of ${id} ${why}`, 'Give it another one.');
+    const why = owners.has(address) ? `is already used by ${owners.get(address)}` : whyNotAddress(address, first);
+    if (why)
+      throw new AssayError(
+        'plugin',
+        `the address ${address} of ${id} ${why}`,
+        'Give that machine a different address.',
+      );
     owners.set(address, id);
   }
   // The simulator's gateway has the number 254.

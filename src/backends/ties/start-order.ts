@@ -52,15 +52,15 @@ export function requireOrder(machines: readonly TiedMachine[]): void {
         throw new AssayError('plugin', what, didYouMean(name, byId.keys()));
       }
       if (state === 'completed' && other.isNode) {
-        const wayOut = `Wait until it is 'started' or 'healthy', or make ${name} an auxiliary machine (\`companions\`).`;
+        const wayOut = `Change the condition in \`dependsOn\` to 'started' or 'healthy', or make ${name} an auxiliary machine (\`companions\`).`;
         throw new AssayError(
           'plugin',
-          `${id} waits for the end of ${name}, which is a server and keeps running`,
+          `${id} waits for ${name} to exit, but ${name} is a server and keeps running`,
           wayOut,
         );
       }
       if (state === 'healthy' && !other.healthCheck) {
-        const wayOut = `Give ${name} a \`healthCheck\`, or wait until it is 'started'.`;
+        const wayOut = `Give ${name} a \`healthCheck\`, or change the condition in \`dependsOn\` to 'started'.`;
         throw new AssayError(
           'plugin',
           `${id} waits until ${name} is healthy, but ${name} has no \`healthCheck\``,
@@ -145,8 +145,9 @@ class Starts {
     await this.starter.start(id);
     for (const { command, ...how } of machine.postStart ?? []) {
       const failure = await runBriefly(id, command, { ...this.briefly(this.starter.limitUs), ...how });
-      const what = `\`${command.join(' ')}\`, which follows the start of ${id}, ${failure}`;
-      if (failure) throw await this.inVain(id, what, 'Correct it. If it needs more time, raise --start-timeout.');
+      const what = `${id}'s post-start command \`${command.join(' ')}\` ${failure}`;
+      if (failure)
+        throw await this.inVain(id, what, 'Correct the command. If it needs more time, raise --start-timeout.');
     }
   }
 
@@ -160,9 +161,11 @@ class Starts {
     for (const untilUs = clock.nowUs() + limitUs; ; await this.pause(PAUSE_US.look)) {
       const code = await this.starter.exitCodeOf(id);
       if (code === 0) return;
-      if (code !== undefined) throw await this.inVain(id, `the job ${id} ended with ${code}`, 'Correct its command.');
+      if (code !== undefined)
+        throw await this.inVain(id, `the job ${id} ended with exit code ${code}`, 'Correct its command.');
       if (clock.nowUs() <= untilUs) continue;
-      const wayOut = "If it needs more time, raise --start-timeout. If it never ends, wait until it is 'started'.";
+      const wayOut =
+        "If the job needs more time, raise --start-timeout. If it never exits, change the condition in `dependsOn` to 'started'.";
       throw await this.inVain(id, `the job ${id} did not end within ${limitUs / 1e6} s`, wayOut);
     }
   }
@@ -185,7 +188,11 @@ class Starts {
       }
       if (clock.nowUs() <= untilUs) continue;
       const what = `${id} did not get healthy within ${limitUs / 1e6} s. Its check \`${args.join(' ')}\` ${failure}`;
-      throw await this.inVain(id, what, 'Correct its health check. If it needs more time, raise --start-timeout.');
+      throw await this.inVain(
+        id,
+        what,
+        'Correct the health check. If the machine needs more time, raise --start-timeout.',
+      );
     }
   }
 

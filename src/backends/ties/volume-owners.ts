@@ -69,7 +69,7 @@ function ownerOf(name: string, mounts: readonly Mount[], isJob: (id: MachineId) 
   if (idsOf(keepers).length > 1) {
     throw new AssayError(
       'unsupported',
-      `the volume ${name} holds the data of ${idsOf(keepers).join(', ')}, but only one node's power failures can affect a volume`,
+      `the volume ${name} holds the data of ${idsOf(keepers).join(', ')}, but Assay can simulate power failures only on a volume that belongs to a single node`,
       'Give each node a volume of its own. An auxiliary machine can mount them all.',
     );
   }

@@ -84,6 +84,6 @@ export function askHost<Answer>(what: string, details: unknown, find: () => Answ
   throw new AssayError(
     'unsupported',
     `the archive lacks ${asPacked(what)}`,
-    'Use the version of Assay that packed it, and set the variables that the adapter or the compose file reads.',
+    'Use the version of Assay that packed the archive, and set the variables that the adapter or the compose file reads.',
   );
 }

@@ -45,7 +45,7 @@ const address: AddressOf = (node, name) => {
   throw new AssayError(
     'plugin',
     `${node} has no port with the name "${name}"`,
-    "Add it to `ports` of the adapter's node.",
+    "Add the port to `ports` of the adapter's node.",
   );
 };
 

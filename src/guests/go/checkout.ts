@@ -79,7 +79,7 @@ function identify({ folder, layouts }: Checkout) {
     if (sources.includes(has))
       return { root: join(top, root), module, library: inner ? `${module}/${inner}` : module, sources };
   }
-  throw new AssayError('bad-file', `${top} has no version of the library that the node can use`, wayOut);
+  throw new AssayError('bad-file', `${top} does not contain a supported version of the library`, wayOut);
 }
 
 function goFilesIn(folder: string): string[] {

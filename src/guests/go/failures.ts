@@ -11,14 +11,20 @@ const BY_TAG = 'Put that code behind `//go:build !wasip1`, and a portable replac
 const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
   {
     says: /go\.mod file not found|cannot find main module/,
-    wayOut: 'Make the program a module: `go mod init NAME` in its top folder.',
+    wayOut: 'Make the program a module: `go mod init NAME` in the root folder of the program.',
   },
-  { says: /no required module provides|missing go\.sum entry/, wayOut: 'Run `go mod tidy` in its top folder.' },
+  {
+    says: /no required module provides|missing go\.sum entry/,
+    wayOut: 'Run `go mod tidy` in the root folder of the program.',
+  },
   {
     says: /GOPROXY=off|dial tcp|reading https?:/,
     wayOut: 'Go cannot load a module. Run `go mod download` where a proxy is reachable, or `replace` it in go.mod.',
   },
-  { says: /flag provided but not defined|is not supported on wasip1/, wayOut: 'Leave that flag out.' },
+  {
+    says: /flag provided but not defined|is not supported on wasip1/,
+    wayOut: 'Remove the build flag that Go rejects.',
+  },
   {
     says: /undefined: \S*(mmap|munmap|madvise|msync)|\/(b?bolt|badger|mmap-go)\b.*undefined/i,
     wayOut: `WASI has no mmap, so bolt, bbolt and Badger do not compile. For the simulator, store the data in plain files. ${BY_TAG}`,
@@ -37,11 +43,11 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
 export function failureOf(folder: string, stderr: string, { missing }: Lookup, toolchain: Toolchain): AssayError {
   const said = stderr.trim().split('\n').slice(0, LINES_SHOWN).join('\n');
   if (/^# (net|syscall)$/m.test(stderr))
-    return misfit(toolchain, `its library does not compile with Assay's changes:\n${said}`);
+    return misfit(toolchain, `Go's standard library does not compile with Assay's changes:\n${said}`);
   const names = missing.map((each) => each.split(' ')[0]).join(' ');
   const wayOut =
     missing.length > 0
-      ? `It needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
+      ? `The build needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
       : (HINTS.find(({ says }) => says.test(stderr))?.wayOut ??
         `Fix the errors that Go reports. If a normal Go build works, some files need another operating system or cgo. ${BY_TAG}`);
   return new AssayError('bad-file', `Go cannot compile ${folder} for WASI:\n${said}`, wayOut);

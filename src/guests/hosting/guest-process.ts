@@ -287,7 +287,7 @@ export class GuestProcess implements Machine {
   private withinLimits(halt: Halt): Halt {
     if (halt.kind !== 'waits') return halt;
     if (this.floods()) {
-      const what = `wrote more than ${MOST_BYTES_TEXT}, or ${MOST.effects} times, without waiting once`;
+      const what = `wrote more than ${MOST_BYTES_TEXT}, or made more than ${MOST.effects} writes, without waiting for input or a timer`;
       return { kind: 'unsupported', what, wayOut: 'Look for a loop that sends or logs.' };
     }
     if (this.inputBytes <= MOST.bytes) return halt;

@@ -79,7 +79,7 @@ export class StartUp {
       const late =
         silent.length > 0
           ? `${silent.map(({ id }) => id).join(', ')} did not answer ${time}`
-          : `the nodes agreed on no leader ${time} (${describeAnswers(statuses)})`;
+          : `the nodes did not agree on a leader ${time} (${describeAnswers(statuses)})`;
       const log = lastLines(ended ?? silent[0] ?? (all[0] as GuestNode));
       const what = ended ? `${ended.id} ended` : late;
       throw new AssayError('not-ready', `The cluster did not come up: ${what}\n${log}`, wayOut(log));

@@ -103,7 +103,7 @@ async function sourceOf(wanted: Wanted): Promise<CachedImage | StandIn> {
   }
   throw new AssayError(
     'no-engine',
-    `the image of ${system} needs a Docker engine once, because ${root}. But ${engine.reason}`,
+    `Assay needs a Docker engine once to get the image of ${system}, because ${root}. But ${engine.reason}`,
     engine.wayOut,
   );
 }

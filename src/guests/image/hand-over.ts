@@ -53,7 +53,11 @@ export async function handOver(
         exportImage(engine, described.digest, (archive) => pipeline(archive, createWriteStream(join(folder, ARCHIVE)))),
       );
       if (!(await receive(folder)))
-        throw new AssayError('harness', `the image ${described.name} could not be unpacked`, 'Check the free space.');
+        throw new AssayError(
+          'harness',
+          `the image ${described.name} could not be unpacked`,
+          'Check that the disk has enough free space.',
+        );
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

@@ -36,7 +36,7 @@ export interface StandIn extends Required<Pick<Root, 'mounted'>> {
  * @returns what the machine lacks, if it cannot stand in
  */
 export async function standInFor(image: ServerImage, name: string, description: string): Promise<StandIn | string> {
-  if ('name' in image || 'dockerfile' in image) return 'the simulator has no copy of it';
+  if ('name' in image || 'dockerfile' in image) return 'the simulator has no copy of the image';
   const { packages = [], files = {}, copy = {} }: ImageRecipe = 'target' in image ? {} : image;
   const mounted = Object.fromEntries(
     Object.entries(copy).map(([path, source]) => [

@@ -38,5 +38,5 @@ function checkPackages({ name, text, format, links }: CodeFile): void {
   if (missing.length === 0) return;
   const packages = new Set(missing.map((each) => /^(@[^/]+\/)?[^/]+/.exec(each)?.[0]));
   const wayOut = `Install what is missing: npm install ${[...packages].join(' ')}`;
-  throw new AssayError('bad-file', `${name} imports what cannot be found: ${missing.join(', ')}`, wayOut);
+  throw new AssayError('bad-file', `${name} imports modules that cannot be found: ${missing.join(', ')}`, wayOut);
 }

@@ -42,7 +42,7 @@ function tellsOf(line: string, { what, error }: Refusal): boolean {
 function limitOf({ what, error }: Refusal): Limit {
   if (error === 'EROFS') {
     return {
-      what: 'wants to change a file of the machine, which is read-only in the simulator',
+      what: 'wants to change a file of the host machine, which is read-only in the simulator',
       wayOut: 'Make the program write to its working folder, /assay/data.',
     };
   }

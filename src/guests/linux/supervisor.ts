@@ -69,7 +69,11 @@ export async function workingSupervisor(): Promise<Build> {
   const { platform, arch } = process;
   const only = 'the simulator runs executables only on Linux for x64 and arm64, not on';
   if (!thisArchitecture()) {
-    throw new AssayError('unsupported', `${only} ${platform} on ${arch}`, `Run Assay on such a machine. ${OTHER_WAYS}`);
+    throw new AssayError(
+      'unsupported',
+      `${only} ${platform} on ${arch}`,
+      `Run Assay on an x64 or arm64 Linux machine. ${OTHER_WAYS}`,
+    );
   }
   if (platform !== 'linux') {
     const wayOut = `Start Docker, and Assay will run itself in a container. Or use WSL 2 or a virtual machine. ${OTHER_WAYS}`;

@@ -116,7 +116,9 @@ class LockStep implements Guest {
     }
     const { wake_us: wakeUs = null, [kind]: _, ...others } = fields;
     if (Object.keys(others).length > 0 || (wakeUs !== null && (kind !== 'idle' || typeof wakeUs !== 'number'))) {
-      return malformed('The lines of lock-step are {"idle":true,"wake_us":NUMBER}, {"store":VALUE} and {"sync":true}.');
+      return malformed(
+        'With --lock-step, the valid control lines are {"idle":true,"wake_us":NUMBER}, {"store":VALUE} and {"sync":true}.',
+      );
     }
     if (kind === 'exited') return { kind, code: Number(fields.exited) };
     if (kind === 'store') this.started?.records.append(line);

@@ -142,12 +142,12 @@ export class SharedVolume {
     const owner = this.volume.owner.machine.id;
     if (machine.isNode) {
       return {
-        what: `${what}, which is on the disk of ${owner}, where a power failure of ${machine.id} would have no effect`,
+        what: `${what}, which is on the disk of ${owner}. A power failure of ${machine.id} could therefore not affect that file`,
         wayOut: `If only ${machine.id} writes there, make the volume read-only in the other nodes. Otherwise give each node a volume of its own. If faults do not need to affect the volume, set its \`holdsNoData\`.`,
       };
     }
     return {
-      what: `${what}, which only ${owner} may change once it has started`,
+      what: `${what}, but after ${owner} has started, only ${owner} may change that volume`,
       wayOut: `Let ${owner} wait for the job, with \`dependsOn\`. If ${owner} only reads, make the volume read-only there. Or try --backend docker.`,
     };
   }
@@ -155,7 +155,7 @@ export class SharedVolume {
   refusalOfChannel(path: string): Limit {
     return {
       what: `shares the volume ${this.name}, where ${path} is a socket or a named pipe, which cannot connect simulated machines`,
-      wayOut: 'Put it outside the volume, and let the machines talk over TCP. Or try --backend docker.',
+      wayOut: 'Put the socket or pipe outside the volume, and let the machines talk over TCP. Or try --backend docker.',
     };
   }
 
@@ -199,7 +199,7 @@ export class SharedVolume {
       const why = earlier
         ? `${earlier.by} has a different file at that path`
         : `${this.volume.owner.machine.id} has already started`;
-      const what = `the \`files\` of ${machine.id} have ${path} in the volume ${this.name}, but ${why}`;
+      const what = `the \`files\` of ${machine.id} put ${path} into the volume ${this.name}, but ${why}`;
       throw new AssayError('unsupported', what, 'Put that file outside the volume.');
     }
     this.given.set(path, { by: machine.id, content });

@@ -121,12 +121,16 @@ function requireMountable(mounted: Mounted, ofMachine: readonly Mounted[]): void
       `${wayOut} Or try --backend docker.`,
     );
   if (OF_THE_KERNEL.some((folder) => isWithin(path, folder))) {
-    throw refusal("that is the kernel's folder", 'Mount it elsewhere.');
+    throw refusal('that path is reserved for the kernel', 'Mount the volume elsewhere.');
   }
   for (const other of ofMachine.filter((each) => each !== mounted)) {
-    if (other.volume === volume) throw refusal(`it has that volume at ${other.path} too`, 'Mount it once.');
+    if (other.volume === volume)
+      throw refusal(`the volume is also mounted at ${other.path}`, 'Mount the volume only once.');
     if (other.volume.mounts.length > 1 && isWithin(path, other.path)) {
-      throw refusal(`that path is in the shared volume ${other.volume.name}`, 'Mount the two side by side.');
+      throw refusal(
+        `that path is in the shared volume ${other.volume.name}`,
+        'Mount the two volumes so that neither is inside the other.',
+      );
     }
   }
 }

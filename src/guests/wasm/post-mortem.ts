@@ -59,7 +59,7 @@ export class PostMortem {
         if (!this.program.isGo || this.yields < MANY_YIELDS) return { kind: 'spun', stack };
         return {
           kind: 'unsupported',
-          what: 'calls signal.Notify or profiles the CPU, for which Go waits in a busy loop under WASI',
+          what: 'calls signal.Notify or profiles the CPU, which makes Go run in a busy loop under WASI',
           wayOut:
             'If the program calls signal.Notify, build it without -ldflags=-s. If it profiles the CPU, turn profiling off.',
         };

@@ -4,7 +4,9 @@ import { lacks, listMembers } from './members.js';
 export const DEFRAGMENTS = z
   .enum(['never', 'sometimes', 'often'])
   .default('never')
-  .describe('while clients work, a random member is defragmented every 3 s, or every 300 ms');
+  .describe(
+    'how often a random member is defragmented during the workload: never, sometimes (every 3 s) or often (every 300 ms)',
+  );
 
 export type Defragments = z.output<typeof DEFRAGMENTS>;
 

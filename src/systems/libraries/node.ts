@@ -20,7 +20,11 @@ const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
 
 /** The option that names a user's checkout of the library. */
 export function sourceOption(library: string) {
-  return z.string().min(1).optional().describe(`a checkout of ${library} to build the node with`);
+  return z
+    .string()
+    .min(1)
+    .optional()
+    .describe(`build the node with your own copy of the library: the path to a checkout of ${library}`);
 }
 
 /** A hunt seldom draws it, because such a run costs several times as much. */

@@ -14,7 +14,7 @@ export function wordsOf(text: string): string[] {
     PIECE.lastIndex = at;
     const piece = PIECE.exec(text);
     if (!piece) {
-      const problem = `--args has a ${text[at]} at character ${at + 1} that is never completed: ${text}`;
+      const problem = `--args has an unmatched ${text[at]} at character ${at + 1}: ${text}`;
       throw new AssayError('bad-option', problem, 'Close the quote, or write a backslash before it.');
     }
     const [, single, double, escaped, plain, space] = piece;

@@ -88,7 +88,7 @@ export class Figures implements Observer {
     }
     const summary = anomalies[0]
       ? `Over a limit: ${anomalies.map(({ title }) => title).join('; ')}.`
-      : `${served}, and ${messages} (${facts.allMsgsPerOp} with those of clients).`;
+      : `${served}, and ${messages} (${facts.allMsgsPerOp} including client messages).`;
     return { checker: FIGURES, verdict: anomalies[0] ? 'invalid' : 'valid', summary, anomalies, facts };
   }
 

@@ -4,24 +4,32 @@ import { TOPOLOGIES } from './topology.js';
 export const optionsSchema = z.object({
   bin: z.string().optional().describe('the program that each node runs: a path, or a command in PATH'),
   args: z.string().optional().describe("the program's arguments, as in a shell: \"--id 7 'two words'\""),
-  lockStep: flag(false).describe('the program takes its time and its seed from the simulator'),
+  lockStep: flag(false).describe(
+    'the program gets the current time and its random seed from the simulator (`assay docs lock-step`)',
+  ),
   native: flag(false).describe('the simulator runs a script under the real `node`, not in its sandbox'),
-  durable: flag(false).describe('nodes keep their state in their folder, so they must survive a kill'),
+  durable: flag(false).describe(
+    'declares that nodes store their state on disk, in their working folder, and must recover it after a kill',
+  ),
   traitors: z.coerce
     .number()
     .int()
     .min(0)
     .optional()
-    .describe('number of traitors that the nodes tolerate; above 0, hunts in the simulator include traitors'),
+    .describe(
+      'number of traitors (Byzantine nodes) that the cluster tolerates; if above 0, hunts in the simulator turn nodes into traitors',
+    ),
   status: flag(false).describe(
-    'nodes answer the message `status`; otherwise Assay infers the leader from their traffic',
+    'declares that nodes answer `status` requests; otherwise Assay infers the leader from their traffic',
   ),
-  firstNode: wholeNumber(0, { min: 0, max: 1 }).describe('0: nodes are n0, n1, …; 1: they are n1, n2, …'),
+  firstNode: wholeNumber(0, { min: 0, max: 1 }).describe(
+    'number of the first node: 0 names the nodes n0, n1, …, and 1 names them n1, n2, …',
+  ),
   latency: durationMs(0).describe('mean delay of messages between nodes, and to and from services'),
   latencyDist: z
     .enum(['constant', 'uniform', 'exponential'])
     .default('constant')
-    .describe('how the message delay varies'),
+    .describe('probability distribution of the message delay'),
   topology: z
     .enum(TOPOLOGIES)
     .default('grid')
@@ -39,13 +47,13 @@ export const optionsSchema = z.object({
     .number()
     .min(0)
     .optional()
-    .describe('maximum number of messages between servers per operation'),
+    .describe('the run is invalid if servers exchange more than this many messages per operation, on average'),
   availability: z.coerce
     .string()
     .transform((given) => (given === 'total' ? 1 : given === '' ? Number.NaN : Number(given)))
     .refine((share) => share >= 0 && share <= 1, 'give `total` or a share from 0 to 1')
     .optional()
-    .describe('minimum share of operations that must succeed: 0 to 1, or total'),
+    .describe('minimum share of operations that must succeed: a number from 0 to 1, or "total" for all operations'),
 });
 
 export type Options = z.output<typeof optionsSchema>;

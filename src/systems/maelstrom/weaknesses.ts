@@ -14,7 +14,7 @@ const LOSES_STATE: Weakness = {
 
 const ANSWERS_NOBODY: Weakness = {
   treatment: 'left-out',
-  reason: '--availability would count the requests that this fault blocks as failures',
+  reason: 'this fault blocks requests, and --availability would count them as failures',
 };
 
 const WAITS: Weakness = {

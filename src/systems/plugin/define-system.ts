@@ -57,7 +57,7 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
   const { specification, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
   if (Object((flat as WrittenSystem<Schema>).observation).specification !== undefined) {
     const problem = `the system ${flat.name} has \`specification\` in \`observation\``;
-    throw new AssayError('plugin', problem, 'Move it out of the group, beside `name`.');
+    throw new AssayError('plugin', problem, 'Move `specification` to the top level of the adapter, beside `name`.');
   }
   const given = GIVEN.has(flat.traceCheckers) ? GIVEN.get(flat.traceCheckers) : flat.traceCheckers;
   if (specification === undefined && 'specification' in flat && flat.hasSpecification) {

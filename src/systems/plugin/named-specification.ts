@@ -128,7 +128,7 @@ function parseBuiltIn(named: NamedSpecification, system: string): BuiltIn {
     throw new AssayError(
       'plugin',
       `\`specification\` of the system ${system} names ${what}`,
-      "Write 'raft', 'pbft', 'parallel-raft' or the path of a .qnt or .tla file, or give what `defineProtocol` of assay/spec returns.",
+      "Write 'raft', 'pbft', 'parallel-raft' or the path of a .qnt or .tla file, or pass the result of `defineProtocol` (from assay/spec).",
     );
   }
   const problems = error.issues.map(({ path, message }) => [...path, message].join(': '));

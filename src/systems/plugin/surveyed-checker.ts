@@ -84,7 +84,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
     if (complete?.verdict === 'valid') return executed(complete);
     const missing = words.missing(protocol, complete?.anomalies ?? []);
     if (complete !== undefined && missing.length === 0) return executed(complete);
-    const lack = `it never has ${missing.join(', ')}`;
+    const lack = `the nodes never recorded ${missing.join(', ')}`;
     const anomalies = complete?.anomalies ?? [];
     const checked = checkPartial(lack);
     const partial = { ...checked, ...markedIn([checked, allMarked({ anomalies }, 'unrecorded')]) };

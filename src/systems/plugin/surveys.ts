@@ -168,7 +168,7 @@ export function parallelRaftSurvey(checkers: () => Checker[]): Survey {
     note(event, line) {
       absent.delete(event.name);
       const [field] = lackingFields(event);
-      if (field !== undefined) lack ??= `event ${line}, a ${event.name} of ${event.node}, has no ${field}`;
+      if (field !== undefined) lack ??= `event ${line} (${event.name} on ${event.node}) has no ${field}`;
     },
     finish() {
       if (absent.size > 0) lack ??= `it has no event ${[...absent].join(', ')}`;

@@ -113,7 +113,9 @@ class TraceEnd {
     if (this.writers.size === 0 || result.verdict === 'unknown') return result;
     const lack = this.earlyEnd() ?? this.silentNodes();
     if (lack === undefined) return result.verdict === 'valid' ? this.withWarning(result) : result;
-    const advice = this.watch.isWritten ? ` Write each line to ${STEPS_VARIABLE} at once, also after a restart.` : '';
+    const advice = this.watch.isWritten
+      ? ` Write each line to ${STEPS_VARIABLE} without buffering, and keep writing after a restart.`
+      : '';
     const sentence = `${lack.sentence}${advice}`;
     const facts = {
       ...result.facts,
@@ -137,7 +139,7 @@ class TraceEnd {
     const isLikely = () => this.isUsual(endUs) || (this.missesMostWrites() && !this.mayBeOfElections(endUs));
     if (later >= LEAST_SIGNS && (isKnown || (expectation !== 'all' && isLikely()))) {
       return lack(
-        `its last step, of ${lastNode}, is at ${showTime(endUs)}, but ${count(later, 'later write')} succeeded`,
+        `its last step (on ${lastNode}) is at ${showTime(endUs)}, but ${count(later, 'later write')} succeeded`,
         endUs,
       );
     }
@@ -148,7 +150,10 @@ class TraceEnd {
         return lack(`${last}, but it sent ${count(unsent, 'more message')}`, lastUs);
       const missed = expectation === 'all' || this.excused.has(node) ? 0 : this.missedBy(node, lastUs);
       if (missed > 0)
-        return lack(`${last}, but the others recorded ${count(missed, 'later write')} without a fault`, lastUs);
+        return lack(
+          `${last}, but the other nodes recorded ${count(missed, 'later write')} while no fault was active`,
+          lastUs,
+        );
     }
     return undefined;
   }
@@ -156,7 +161,7 @@ class TraceEnd {
   private silentNodes(): Lack | undefined {
     const silent = this.watch.nodes.filter((node) => !this.writers.has(node));
     if (this.watch.expectation === 'all' || silent.length === 0) return undefined;
-    const sentence = `The trace lacks ${enumerated(silent)}, which recorded no step up to its end at ${showTime(this.end().endUs)}.`;
+    const sentence = `The trace lacks ${enumerated(silent)}, which recorded no step before the trace ended at ${showTime(this.end().endUs)}.`;
     return { sentence, sinceUs: silent.some((node) => this.missedBy(node, -1) > 0) ? 0 : undefined };
   }
 
@@ -164,7 +169,7 @@ class TraceEnd {
   private withWarning(result: CheckResult): CheckResult {
     const { lastNode, endUs, later } = this.end();
     if (this.watch.expectation === 'all' || !this.missesMostWrites()) return result;
-    const warning = `The last step, of ${lastNode}, is at ${showTime(endUs)}, and ${count(later, 'later write')} succeeded. If your nodes should record a step for each write, the end of the trace is missing.`;
+    const warning = `The last step (on ${lastNode}) is at ${showTime(endUs)}, and ${count(later, 'later write')} succeeded. If your nodes should record a step for each write, the end of the trace is missing.`;
     return { ...result, caveat: 'warning', summary: `${result.summary} ${warning}` };
   }
 

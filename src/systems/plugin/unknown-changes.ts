@@ -9,7 +9,7 @@ import { wrapChecker } from './wrap-checker.js';
  */
 export type MemberKnowledge = 'all' | 'steps' | 'nothing';
 
-const WAY_OUT = 'To check such steps, leave out the nemesis `membership`.';
+const WAY_OUT = 'To check the whole trace, leave out the nemesis `membership`.';
 
 /** Makes a violation unknown if a change of members or a wipe that the specification does not know may explain it. */
 export function allowingForChanges(
@@ -29,12 +29,15 @@ export function allowingForChanges(
 
 function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: MemberChanges): CheckResult {
   const follows = (timeUs: Micros, { fromUs, toUs = fromUs }: Anomaly) => toUs === undefined || toUs >= timeUs;
-  const changed = `Assay changed the membership from ${showTime(firstUs)} on.`;
+  const changed = `Assay changed the membership, starting at ${showTime(firstUs)}.`;
   const explain = (anomaly: Anomaly): string | undefined => {
     if (knows === 'nothing')
       return follows(firstUs, anomaly) ? `${changed} The specification has a fixed set of members.` : undefined;
     const wipe = wipes.find(({ node, timeUs }) => follows(timeUs, anomaly) && anomaly.nodes?.includes(node));
-    return wipe && `Assay wiped the disk of ${wipe.node} after ${showTime(wipe.timeUs)}, which no step records.`;
+    return (
+      wipe &&
+      `Assay wiped the disk of ${wipe.node} after ${showTime(wipe.timeUs)}, but the trace has no step for a disk wipe.`
+    );
   };
   const [first] = result.anomalies;
   const explanation = first && explain(first);
@@ -52,5 +55,8 @@ function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: 
     };
   }
   if (knows === 'nothing' || !result.anomalies.every((anomaly) => follows(firstUs, anomaly))) return result;
-  return { ...result, summary: `${result.summary} ${changed} The specification must have steps for that.` };
+  return {
+    ...result,
+    summary: `${result.summary} ${changed} The specification must have steps for membership changes.`,
+  };
 }

@@ -37,7 +37,7 @@ export function untilTreason(checker: Checker): Checker {
         ...rest,
         verdict: 'valid',
         caveat: 'not-judged',
-        summary: `Not checked: the steps from ${showTime(sinceUs)} on, when a node became a traitor. Until then: ${result.summary}`,
+        summary: `Not checked: the steps after a node became a traitor at ${showTime(sinceUs)}. Until then: ${result.summary}`,
         facts: {
           ...result.facts,
           [JUDGED_BY]: 'Only the steps before the first traitor were checked against the specification.',

@@ -14,9 +14,13 @@ export function electionTimeoutUnfit(option: string, timeoutMs: number, run: Run
   const { place, timeLimitMs, recoveryMs } = run;
   const formatted = (milliseconds: number) => formatDuration(usFromMs(milliseconds));
   if (timeoutMs < LEAST_MS[place]) {
-    return { option, reason: `votes take longer on a ${place} network; the minimum is ${LEAST_MS[place]}ms` };
+    return {
+      option,
+      reason: `collecting votes takes longer than this timeout on a ${place} network; the minimum is ${LEAST_MS[place]}ms`,
+    };
   }
-  if (timeoutMs >= timeLimitMs) return { option, reason: `the run ends after ${formatted(timeLimitMs)}` };
+  if (timeoutMs >= timeLimitMs)
+    return { option, reason: `the run ends after ${formatted(timeLimitMs)}, before this timeout can expire` };
   if (TIMEOUTS_TO_RECOVER * timeoutMs <= recoveryMs) return undefined;
   const needed = `two elections may take ${formatted(TIMEOUTS_TO_RECOVER * timeoutMs)}`;
   const reason = `${needed}, but the cluster must serve again within ${formatted(recoveryMs)} after the faults (--recovery)`;

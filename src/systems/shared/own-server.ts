@@ -13,12 +13,12 @@ export interface OwnServer {
  */
 export function ownServerOptions(needs: { readonly image: string; readonly bin: string }) {
   return {
-    image: z.string().min(1).optional().describe(`your own image, with ${needs.image}`),
+    image: z.string().min(1).optional().describe(`your own Docker image to test; it must have ${needs.image}`),
     bin: z
       .string()
       .min(1)
       .optional()
-      .describe(`your own ${needs.bin}, built for Debian on the Docker host's architecture`),
+      .describe(`path to your own ${needs.bin}, built for Debian on the Docker host's architecture`),
   };
 }
 

@@ -141,7 +141,7 @@ describe('the steps that a guest writes to its file', () => {
     const own = recording(bounded(5), { AT_START: '{"name":"Write","value":1}\n' });
     const AT_START = '{"name":"BecomeLeader","term":1}\n{"name":"AdvanceCommit","commitIndex":1}\n';
     for (const system of [own, recording({ name: 'raft', recorded: ['commits'] }, { AT_START })]) {
-      const summary = expect.stringMatching(/its last step, of n1, is at .* later writes succeeded/);
+      const summary = expect.stringMatching(/its last step \(on n1\) is at .* later writes succeeded/);
       expect((await runOf(system)).checks).toMatchObject([{ verdict: 'unknown', summary }]);
     }
   });

@@ -134,7 +134,7 @@ describe.skipIf(LACKS.libraries)('a checkout', () => {
 
   it('must be of that library', async () => {
     await expect(runOver('etcd-raft', '/usr/share/gocode/src/github.com/hashicorp/raft')).rejects.toMatchObject({
-      message: expect.stringContaining('has no version of the library'),
+      message: expect.stringContaining('does not contain a supported version of the library'),
       wayOut: expect.stringContaining('go.etcd.io/raft/v3'),
     });
   });

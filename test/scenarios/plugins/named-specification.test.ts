@@ -148,7 +148,7 @@ describe('a port of a reference that never records one kind of step', () => {
     const node = recording(port, (step) => (kindOf(step) === left ? [] : [step]));
     const [result] = ofTrace(await runOf({ ...port, node }));
     expect(result).toMatchObject(expected);
-    expect(result?.summary).toContain(`because it never has ${left}.`);
+    expect(result?.summary).toContain(`because the nodes never recorded ${left}.`);
     expect(result?.marked).toContainEqual(expect.objectContaining({ reason: 'unrecorded', nodes: expect.any(Array) }));
   });
 

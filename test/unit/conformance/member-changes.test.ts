@@ -112,7 +112,7 @@ describe('a violation of a specification that may not know of a change', () => {
     ['nothing', 'n2', 150, 'unknown', 'The specification has a fixed set of members. That may be why it broke.'],
     ['steps', 'n1', 50, 'invalid', 'Broken.'],
     ['steps', 'n1', 250, 'unknown', 'Assay wiped the disk of n1'],
-    ['steps', 'n2', 250, 'invalid', 'The specification must have steps for that.'],
+    ['steps', 'n2', 250, 'invalid', 'The specification must have steps for membership changes.'],
     ['all', 'n1', 250, 'invalid', 'Broken.'],
   ] as const)('if it knows %s, on %s at %i µs, is %s', async (knows, node, fromUs, verdict, words) => {
     expect(await judged(knows, node, fromUs)).toMatchObject({ verdict, summary: expect.stringContaining(words) });

@@ -71,7 +71,7 @@ describe("a trace for a user's specification", () => {
     [
       'all nodes stop',
       { stepping: (second) => (second < 10 ? NODES : []) },
-      /last step, of n1, is at 9.000 s, but 30 later/,
+      /last step \(on n1\) is at 9.000 s, but 30 later/,
     ],
     ['one node stops', { stepping: withoutN3From(10) }, /the last step of n3 is at 9.000 s/],
     ['one node stops after its start', { stepping: withoutN3From(1) }, /the last step of n3 is at 0/],

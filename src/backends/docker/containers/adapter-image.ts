@@ -99,7 +99,7 @@ async function mustExtend(
   if (base.every((layer, index) => own[index] === layer)) return;
   throw new AssayError(
     'image-build',
-    `The image of ${system} does not extend the image with Assay's tools`,
-    `Begin ${source} with \`ARG ${TOOLS_ARGUMENT}\`, and its last stage with \`FROM $${TOOLS_ARGUMENT}\`. Or build the image yourself, and give its \`name\`.`,
+    `The image of ${system} is not based on Assay's tools image`,
+    `Begin ${source} with \`ARG ${TOOLS_ARGUMENT}\`, and begin its last stage with \`FROM $${TOOLS_ARGUMENT}\`. Or build the image yourself, and give its \`name\`.`,
   );
 }

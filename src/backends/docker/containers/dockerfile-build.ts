@@ -58,7 +58,7 @@ export async function ensureDockerfileBuilt(
       const missing = error.missing.filter((name) => !pulled.has(name));
       for (const name of missing) {
         pulled.add(name);
-        await ensurePulled(engine, { name, wayOut: `Otherwise correct its name in ${path}.` }, onProgress);
+        await ensurePulled(engine, { name, wayOut: `Otherwise correct the image name in ${path}.` }, onProgress);
       }
       if (missing.length > 0) return await attempt(tag, text);
       if (/no active session/.test(error.message)) return await buildByCommand(path, build, error);

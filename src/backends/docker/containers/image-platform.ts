@@ -14,5 +14,5 @@ export function wayToPlatform(image: ServerImage, tag: string, platform: string)
     return `Get the image for this platform: ${pull(tag)}, or \`docker build --platform ${platform} -t ${tag} .\`.`;
   }
   if (!('name' in image)) return `Assay builds this image for the engine's platform, so use an engine on ${platform}.`;
-  return `Remove any other \`--platform\` from its Dockerfile, run ${pull('BASE')} for its base image, and \`docker image rm ${tag}\`.`;
+  return `Remove any other \`--platform\` from the image's Dockerfile. Then run ${pull('BASE')} for its base image, followed by \`docker image rm ${tag}\`.`;
 }

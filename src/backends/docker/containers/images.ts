@@ -83,7 +83,7 @@ export async function ensureBase(
 export function wayToBase(): string {
   const script = dockerScript('base-image');
   const maker = script === undefined ? '' : `Without a registry, \`sudo ${script}\` makes a base image. `;
-  return `${maker}To use another base image, set ASSAY_BASE_IMAGE: Debian with Node 20 or newer.`;
+  return `${maker}To use another base image, set ASSAY_BASE_IMAGE to a Debian image with Node 20 or newer.`;
 }
 
 /**

@@ -52,7 +52,7 @@ export async function createNetwork(
         throw new AssayError(
           'unsupported',
           what,
-          `Remove it with \`${owner ? 'assay clean' : 'docker compose down'}\`. Or try --backend sim.`,
+          `Remove that network with \`${owner ? 'assay clean' : 'docker compose down'}\`. Or try --backend sim.`,
           {
             cause,
           },

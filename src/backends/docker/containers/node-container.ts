@@ -99,8 +99,12 @@ export class NodeContainer {
     const address = named.get(name);
     if (address) return address;
     const known =
-      named.size === 0 ? 'It has none besides its client port.' : `It has: ${[...named.keys()].join(', ')}.`;
-    throw new AssayError('plugin', `the system's node has no port "${name}"`, `${known} Add it to \`ports\`.`);
+      named.size === 0 ? 'The node has only its client port.' : `Its named ports are: ${[...named.keys()].join(', ')}.`;
+    throw new AssayError(
+      'plugin',
+      `the system's node has no port "${name}"`,
+      `${known} Add the missing port to \`ports\`.`,
+    );
   }
 
   get controlAddress(): Address {

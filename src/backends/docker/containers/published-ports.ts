@@ -35,7 +35,7 @@ export async function publishedPortsOf(engine: Engine): Promise<PublishedPorts> 
   if ('socketPath' in engine.endpoint) {
     return at(
       LOOPBACK,
-      'This engine does not share the loopback of this machine. Use the address of the Docker host instead: ' +
+      'The containers of this Docker engine are not reachable through localhost. Use the address of the Docker host instead: ' +
         'DOCKER_HOST=tcp://HOST:2376, or ssh://USER@HOST.',
     );
   }
@@ -93,7 +93,7 @@ async function besideHarness(engine: Engine, own: Docker.ContainerInspectInfo): 
   if (info.OperatingSystem === 'Docker Desktop') return at(LOOPBACK, wayOut, DESKTOP_NAME);
   const gateway = Object.values(own.NetworkSettings.Networks).find(({ Gateway }) => Gateway !== '')?.Gateway;
   if (gateway !== undefined) return at(gateway, wayOut);
-  throw new AssayError('not-ready', `The container ${name} cannot reach the machine of its engine`, wayOut);
+  throw new AssayError('not-ready', `The container ${name} cannot reach the Docker host`, wayOut);
 }
 
 /** Grace period for the program to start, before the harness checks whether it is listening. */

@@ -55,7 +55,7 @@ export async function startSidecar(engine: Engine, options: SidecarOptions): Pro
     await engine.ask(`start ${name}`, () => container.start());
   } catch (error) {
     if (!/assign requested address/.test(messageOf(error))) throw error;
-    const reason = `The engine's machine has no address ${publishOn} on which to publish ports`;
+    const reason = `The Docker host has no address ${publishOn} on which to publish ports`;
     throw new AssayError('not-ready', reason, wayOut, { cause: error });
   }
   const { NetworkSettings: settings, Mounts: mounts } = await engine.ask(`inspect ${name}`, () => container.inspect());

@@ -93,7 +93,7 @@ function readContext(folder: string, name: string, namedBy: string): EngineChoic
     throw new AssayError(
       'no-engine',
       `There is no Docker context ${name}, which ${namedBy} asks for (${file} is missing or names no engine)`,
-      `Choose another with DOCKER_CONTEXT or \`docker context use\`: ${[DEFAULT_CONTEXT, ...others].join(', ')}. ` +
+      `Choose another context with DOCKER_CONTEXT or \`docker context use\`: ${[DEFAULT_CONTEXT, ...others].join(', ')}. ` +
         'Or name the engine itself with DOCKER_HOST.',
     );
   }

@@ -40,8 +40,8 @@ export class SshConnection {
     if (!url?.hostname || url.password !== '') {
       throw new AssayError(
         'no-engine',
-        `${address.replace(/:[^:@/]*@/, ':…@')} is not the address of an engine behind SSH`,
-        'An address looks like ssh://user@host or ssh://user@host:22/run/docker.sock; ssh itself asks for a password.',
+        `${address.replace(/:[^:@/]*@/, ':…@')} is not a valid SSH address for a Docker engine`,
+        'An address looks like ssh://user@host or ssh://user@host:22/run/docker.sock. Do not include a password: ssh asks for it.',
       );
     }
     const host = url.hostname.replace(/^\[(.*)\]$/, '$1');

@@ -188,7 +188,7 @@ function requireSameArchitecture({ platform }: EngineTraits): void {
   throw new AssayError(
     'unsupported',
     `the engine runs ${platform}, but this machine needs linux/${here?.go}`,
-    `Use an engine for Linux on ${process.arch}, such as that of \`colima start --arch ${here?.kernel}\`.`,
+    `Use an engine for Linux on ${process.arch}. For example, start one with \`colima start --arch ${here?.kernel}\`.`,
   );
 }
 

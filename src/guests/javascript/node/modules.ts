@@ -88,8 +88,8 @@ export class Modules {
     const path = isUrl ? fileURLToPath(specifier) : posix.resolve(this.pathOf(from), '..', specifier);
     const paths = [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, 'ts')];
     const found = isUrl || /^[./]/.test(specifier) ? paths.map((each) => this.at(each)).find(Boolean) : undefined;
-    const wayOut = `The simulator reads all code before the run. Name the module in ${from.name}: ${kind}('…') with a plain string.`;
-    return found ?? this.system.refuse(`loads '${specifier}', a module whose name it computes`, wayOut);
+    const wayOut = `The simulator reads all code before the run. In ${from.name}, call ${kind}('…') with a string literal.`;
+    return found ?? this.system.refuse(`loads '${specifier}', a module whose name it computes at run time`, wayOut);
   }
 
   private requireOf(from: CodeFile): object {
@@ -137,7 +137,10 @@ export class Modules {
     if (module?.status === 'linked') module.evaluate().catch(() => {});
     if (module?.status === 'errored') throw module.error;
     if (module?.status === 'evaluated') return module.namespace;
-    return this.system.refuse(`requires the ES module ${file.name} in a circle or by a computed name`, 'Import it.');
+    return this.system.refuse(
+      `requires the ES module ${file.name} in a dependency cycle or by a computed name`,
+      'Load that module with `import` instead of `require`.',
+    );
   }
 
   private async import(file: CodeFile | string): Promise<vm.Module> {

@@ -31,7 +31,7 @@ export class Backward {
     const ofWay = legsTo(from).map(({ move }) => ({ watchpoints: move.kind === 'watchpoint' ? move.touched : [] }));
     if (joined(traps, ...ofWay).watchpoints.length > MOST_WATCHPOINTS)
       return this.stay(
-        'Assay needs one of the two watchpoints for itself, to go back from here. Watch at most 8 bytes for now.',
+        'To run backwards from here, Assay needs one of the two watchpoints for itself. Watch at most 8 bytes for now.',
       );
     const key = JSON.stringify(traps);
     if (this.known?.key !== key || this.known.at !== from || this.known.hits.length === 0) {
@@ -41,7 +41,8 @@ export class Backward {
       this.known = { key, at: from, hits };
     }
     const hit = this.known.hits.pop();
-    if (!hit) return this.stay(`${trip.node} has no earlier hit in this run, and stays where it is.`);
+    if (!hit)
+      return this.stay(`${trip.node} hit no breakpoint or watchpoint earlier in this run, so it stays where it is.`);
     const failure = yield* hit.watchpoint ? this.toInstructionBefore(hit.position) : travel(trip, hit.position);
     this.known.at = trip.driver.position;
     return failure ?? (hit.watchpoint ? haltAtWatchpoint(hit.watchpoint) : HALT.breakpoint);
@@ -112,7 +113,7 @@ export class Backward {
 
   private stayAtCall(): Halt {
     return this.stay(
-      'Assay steps back only in the thread that has stopped, and not over its last system call or signal. ' +
+      'Assay steps back only in the thread that has stopped, and cannot step back past its last system call or signal. ' +
         'Set a breakpoint at the earlier code, and use reverse-continue.',
     );
   }

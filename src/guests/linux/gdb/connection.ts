@@ -51,7 +51,7 @@ export class Connection {
     const [listening] = (await once(worker, 'message')) as [Listening];
     if ('address' in listening) return new Connection(listening.address, flags, port1, worker, ended);
     await worker.terminate();
-    const wayOut = 'Pass another --port, or 0 for a free one.';
+    const wayOut = 'Pass another --port, or 0 to use any free port.';
     throw new AssayError('bad-argument', `Assay cannot wait for gdb: ${listening.failure}`, wayOut);
   }
 

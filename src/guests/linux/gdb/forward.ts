@@ -58,7 +58,10 @@ export function* forward(trip: Trip, wishes: Wishes): Journey<Halt> {
       isStepLost ||= stepped !== undefined;
       stepped = undefined;
     } else if (news.kind === 'up') {
-      const other = news.native.launch.file === file ? '' : ' It runs another program now, in which gdb does not stop.';
+      const other =
+        news.native.launch.file === file
+          ? ''
+          : ' The node now runs a different program, so gdb will not stop at your breakpoints.';
       trip.say(`${node} starts again at ${trip.time()}, ${RESTART_US / 1000} ms after its restart began.${other}`);
     } else if (news.kind === 'end' && driver.isPaused) {
       trip.say(`The run ends here, at ${trip.time()}. You can still look around, or go back.`);
@@ -81,7 +84,7 @@ function haltAt(pause: Extract<News, { kind: 'paused' }>, trip: Trip, wishes: Wi
       return HALT.plain;
     case 'unwatched':
       trip.say(
-        'This machine has no hardware watchpoints. After `set can-use-hw-watchpoints 0`, gdb watches one thread, slowly.',
+        'This machine has no hardware watchpoints. Run `set can-use-hw-watchpoints 0` to use software watchpoints, which are slow and watch only one thread.',
       );
       return HALT.plain;
     case 'exit':

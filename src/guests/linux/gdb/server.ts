@@ -106,7 +106,9 @@ export class GdbServer {
     const { driver, surroundings } = this;
     if (!this.change) {
       const [node, time] = [surroundings.node, surroundings.time()];
-      surroundings.note(`You have changed ${node}, so the replay is no longer exact. Going back undoes that.`);
+      surroundings.note(
+        `You have changed ${node}, so the replay is no longer exact. Running backwards undoes your change.`,
+      );
       this.change = { position: driver.position, time, replay: driver.replays };
     }
     return 'OK';

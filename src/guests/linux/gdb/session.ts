@@ -40,7 +40,8 @@ export class GdbSession {
   /** @throws AssayError `unsupported` if there is no gdb to start, or Assay has restarted in a container */
   constructor(private readonly options: GdbOptions) {
     if (process.env[IN_CONTAINER]) {
-      const wayOut = 'Use --stacks, or open a --core in gdb. For breakpoints, run Assay on Linux with user namespaces.';
+      const wayOut =
+        'Use --stacks, or save a core dump with --core and open it in gdb. For breakpoints, run Assay on Linux with user namespaces.';
       throw new AssayError(
         'unsupported',
         'Assay runs in a container here, which neither your terminal nor an editor can connect to',
@@ -49,7 +50,7 @@ export class GdbSession {
     }
     if (options.port !== undefined) return;
     this.gdb = findInPath('gdb');
-    const wayOut = 'Install it (Debian: apt install gdb), or add --port 2345 and connect from an editor.';
+    const wayOut = 'Install gdb (Debian: apt install gdb), or add --port 2345 and connect from an editor.';
     if (this.gdb === undefined) throw new AssayError('unsupported', 'there is no command `gdb`', wayOut);
   }
 
@@ -86,7 +87,11 @@ export class GdbSession {
     if (!next?.done) return next?.value ?? 'on';
     this.abandon();
     if (next.value) return 'end';
-    throw new AssayError('bad-argument', 'gdb has ended before it reached the node', 'Check its arguments after `--`.');
+    throw new AssayError(
+      'bad-argument',
+      'gdb has ended before it reached the node',
+      'Check the gdb arguments that you passed after `--`.',
+    );
   }
 
   /** Lets the node run without gdb. */

@@ -63,15 +63,18 @@ export interface Dwarf {
 const OBSTACLES = {
   size: {
     what: 'is larger than 128 MiB',
-    wayOut: "Build it with less debug information: `-g1`, or `debug = 1` in Cargo's profile.",
+    wayOut: "Build the program with less debug information: `-g1`, or `debug = 1` in Cargo's profile.",
   },
   split: {
     what: 'is split',
-    wayOut: "Build it without `-gsplit-dwarf`, or without `split-debuginfo` in Cargo's profile.",
+    wayOut: "Build the program without `-gsplit-dwarf`, or without `split-debuginfo` in Cargo's profile.",
   },
-  shared: { what: 'refers to a file of `dwz`', wayOut: 'Build it with `-g`, and do not run `dwz`.' },
+  shared: {
+    what: 'refers to a separate file that `dwz` created',
+    wayOut: 'Build the program with `-g`, and do not run `dwz`.',
+  },
   zstd: { what: 'is compressed by zstd', wayOut: 'Unpack it with `objcopy --decompress-debug-sections`.' },
-  form: { what: 'cannot be read', wayOut: 'Build it with `-gdwarf-5 -gdwarf32`.' },
+  form: { what: 'cannot be read', wayOut: 'Build the program with `-gdwarf-5 -gdwarf32`.' },
 } as const;
 
 export function readDwarf(elf: Elf): Dwarf {

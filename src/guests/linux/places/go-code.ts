@@ -45,10 +45,12 @@ export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): Code |
     isListed: (name) => !UNNAMED.test(name),
     limitsOf(counted) {
       const unknown = unknownVersion(elf, binary);
-      const unseen = `Assay cannot read where ${binary} has inlined functions, so it cannot see those functions. To turn inlining off, build the program with \`-gcflags=all=-l\`.`;
+      const unseen = `Assay cannot see the inlined functions of ${binary}, because it cannot read the inlining tables. To turn inlining off, build the program with \`-gcflags=all=-l\`.`;
       return [
         ...(unknown
-          ? [`${unknown} Its functions may be misread. To ignore them, set \`packages: []\` in the adapter.`]
+          ? [
+              `${unknown} Assay may misidentify the program's functions. To ignore them, set \`packages: []\` in the adapter.`,
+            ]
           : []),
         ...(counted.some(({ inlined }) => !inlined) ? [unseen] : []),
       ];
@@ -59,7 +61,7 @@ export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): Code |
 /** Why {@link goCode} has nothing for this file. Undefined if it is not a Go program. */
 export function whyNoGoCode(elf: Elf, binary: string): string | undefined {
   if (!elf.section('.go.buildinfo') && !elf.section('.gopclntab')) return undefined;
-  const unread = `Assay cannot read Go's table of functions in ${binary}, so it sees only those that have symbols.`;
+  const unread = `Assay cannot read Go's table of functions in ${binary}, so it sees only functions that have symbols.`;
   return `${unknownVersion(elf, binary) ?? ''} ${unread}`.trim();
 }
 
@@ -67,7 +69,7 @@ function unknownVersion(elf: Elf, binary: string): string | undefined {
   const info = elf.bytesOf('.go.buildinfo');
   const known = `Assay knows Go 1.${KNOWN.oldest} to 1.${KNOWN.newest}, but ${binary} was built with`;
   if (info.length <= BUILD_INFO.version || !(info.readUInt8(BUILD_INFO.flags) & BUILD_INFO.hasTextsInPlace))
-    return `${known} ${info.length > 0 ? 'an older one' : 'one that it does not name'}.`;
+    return `${known} ${info.length > 0 ? 'an older version' : 'an unknown version'}.`;
   const cursor = new Cursor(info, BUILD_INFO.version);
   const length = cursor.varying();
   const version = info.toString('latin1', cursor.at, cursor.at + length);

@@ -163,7 +163,8 @@ interface Unseen {
 }
 
 function describeUnseen(binary: string, { obstacle }: Dwarf, { names, flag, isStripped, isPart }: Unseen): string {
-  const unseen = 'inlined functions are invisible to Assay: they are not counted, and they cannot trigger a fault.';
+  const unseen =
+    'inlined functions are invisible to Assay: they are not counted in coverage, and they cannot trigger a fault.';
   if (obstacle) return `The debug information of ${binary} ${obstacle.what}, so ${unseen} ${obstacle.wayOut}`;
   if (isPart) {
     const more = names.length > MOST_EXAMPLES ? ` and ${grouped(names.length - MOST_EXAMPLES)} more` : '';
@@ -173,5 +174,5 @@ function describeUnseen(binary: string, { obstacle }: Dwarf, { names, flag, isSt
   const stripped = isStripped
     ? ` It is stripped, so ${names.length > 0 ? 'only exported' : 'no'} functions have names.`
     : '';
-  return `${binary} has no debug information, so ${unseen}${stripped} To see them, build it with ${flag}.`;
+  return `${binary} has no debug information, so ${unseen}${stripped} To make the functions visible, build the program with ${flag}.`;
 }

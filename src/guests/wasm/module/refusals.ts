@@ -45,7 +45,7 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
     const more = unknown.length > 5 ? ` and ${unknown.length - 5} more` : '';
     refuse(
       `imports ${unknown.slice(0, 5).join(', ')}${more}, which WASI preview 1 does not have`,
-      `Link in or remove what is missing. ${HOW_TO_COMPILE}`,
+      `Link those functions into the module, or remove the calls to them. ${HOW_TO_COMPILE}`,
     );
   }
   for (const { name, signature } of imports)
@@ -60,7 +60,7 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
   else if (memory.flags & MEMORY_FLAG.wide) refuse('has 64-bit memory');
   else if (memory.pages * PAGE_BYTES > limits.memoryMiB * 2 ** 20)
     refuse(
-      `starts with more than the ${limits.memoryMiB} MiB that a program may have in the simulator`,
+      `needs more initial memory than the ${limits.memoryMiB} MiB that a program may have in the simulator`,
       'Make its static data smaller.',
     );
 }

@@ -72,7 +72,7 @@ export class OwnSteps implements Observer {
     if (events.length + malformed.size === 0) return undefined;
     if (malformed.size > 0) {
       const anomalies = [...malformed.values()];
-      const summary = `${count(this.malformedSteps, 'malformed step')}, so no step was checked: ${anomalies[0]?.title}.`;
+      const summary = `The nodes wrote ${count(this.malformedSteps, 'malformed step')}, so no step was checked: ${anomalies[0]?.title}.`;
       return { checker: CHECKER, verdict: 'invalid', summary, anomalies, facts: { malformed: this.malformedSteps } };
     }
     const survey = raftTraceSpecification.survey();
@@ -99,9 +99,9 @@ export class OwnSteps implements Observer {
 
 /** Parses a step, or returns what is wrong with it. The harness supplies the node and the time. */
 function stepOf(node: NodeId, written: Readonly<Record<string, unknown>>): PartialStep | string {
-  if (written.node !== undefined && written.node !== node) return `node: it may be left out, or be "${node}"`;
+  if (written.node !== undefined && written.node !== node) return `node: must be "${node}" or be left out`;
   const parsed = parseTraceLine({ ...written, node, timeUs: 0 });
-  if (parsed.is !== 'event') return parsed.is === 'malformed' ? parsed.what : 'it is a header';
+  if (parsed.is !== 'event') return parsed.is === 'malformed' ? parsed.what : 'it is a trace header, not a step';
   const { node: _node, timeUs: _timeUs, ...step } = parsed.event;
   return step;
 }

@@ -93,7 +93,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     const what =
       lacking.length > 0
         ? `Assay did not recognize any of the nodes' messages as ${lacking.join(' or ')}`
-        : `Assay found no message with the ${unused.length === 1 ? 'name' : 'names'} that the mapping gives for ${enumerated(unused)}`;
+        : `Assay found no message that uses your mapping's ${unused.length === 1 ? 'name' : 'names'} for ${enumerated(unused)}`;
     const isMisnamed = lacking.length === 0 || tally.others + tally.unreadable > 0;
     const why = `${what}, so it could check only some of Raft's rules${lacking.length > 0 && tally.others > 0 ? ` (${others})` : ''}.`;
     return notJudged(

@@ -28,7 +28,7 @@ export const ISOLATION = z
     return z.NEVER;
   })
   .default('strict-serializable')
-  .describe(`the level that transactions must satisfy: ${ISOLATION_LEVELS.join(', ')}`);
+  .describe(`the isolation level that transactions must satisfy: ${ISOLATION_LEVELS.join(', ')}`);
 
 /** The isolation level that forbids every anomaly that any of these levels forbids. */
 function together(levels: readonly IsolationLevel[]): IsolationLevel {

@@ -14,7 +14,7 @@ const perform: Perform = async ({ f, value: delta }, conversation) =>
 function counter(name: string, smallestDelta: number): Dialect {
   const workload = defineWorkload({
     name,
-    description: `Adds ${smallestDelta} to ${LARGEST_DELTA} to a counter and reads it. In the end, every node must have the sum.`,
+    description: `Adds numbers between ${smallestDelta} and ${LARGEST_DELTA} to a counter, and reads the counter. In the end, every node must have the sum.`,
     options: z.object({ rest: REST }),
     needs: ['add', 'read'],
     leaderless: true,

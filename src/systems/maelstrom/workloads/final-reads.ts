@@ -20,7 +20,7 @@ import {
  */
 export const REST = durationMs(10_000)
   .meta({ unit: 'ms', drawn: false })
-  .describe('time without requests before the final reads');
+  .describe('how long clients wait before the final reads, so that the nodes can converge');
 
 /** The anomalies that final reads show if the nodes have not converged. */
 const UNCONVERGED: readonly string[] = ['lost-element', 'impossible-sum'];

@@ -32,7 +32,7 @@ const workload = defineWorkload({
   name: 'kafka',
   description: 'Sends messages to logs, polls them and commits offsets. No message may be lost, skipped or reordered.',
   options: z.object({
-    keys: wholeNumber(4, { min: 1, max: MOST_KEYS }).describe('logs in use at a time'),
+    keys: wholeNumber(4, { min: 1, max: MOST_KEYS }).describe('number of logs in use at a time'),
     uses: numberOption(16, { min: 1 }).describe('number of messages sent to a log before clients switch to a new log'),
     rest: REST,
   }),

@@ -22,10 +22,10 @@ const workload = defineWorkload({
   name: 'lin-kv',
   description: 'Reads, writes and compare-and-sets of integer keys. Each key must be linearizable.',
   options: z.object({
-    keys: wholeNumber(5, { min: 1, max: MOST_KEYS }).describe('keys in use at a time'),
+    keys: wholeNumber(5, { min: 1, max: MOST_KEYS }).describe('number of keys in use at a time'),
     uses: numberOption(1000, { min: 1 }).describe('number of operations on a key before clients switch to a new key'),
-    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
-    cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of compare-and-sets among the updates'),
+    reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of operations that are reads'),
+    cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of updates that are compare-and-sets'),
   }),
   needs: ['read', 'write', 'cas'],
   create({ options, random }) {

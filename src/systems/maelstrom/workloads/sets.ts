@@ -8,8 +8,12 @@ const LIMIT = durationMs(0).unwrap().optional().meta({ unit: 'ms' });
 
 const options = z.object({
   rest: REST,
-  maxMedian: LIMIT.describe('limit on the median time until a new element appears in every read'),
-  maxLatency: LIMIT.describe('limit on the longest time until a new element appears in every read'),
+  maxMedian: LIMIT.describe(
+    'the run is invalid if new elements take longer than this (at the median) to become visible to all reads',
+  ),
+  maxLatency: LIMIT.describe(
+    'the run is invalid if any new element takes longer than this to become visible to all reads',
+  ),
 });
 
 /** @param f the operation that adds an element */

@@ -81,7 +81,7 @@ function tooSlow(which: string, stable: Stable | undefined, limitMs: number | un
       title: `the ${which} stable latency is ${latencyMs} ms, above the limit of ${limitMs} ms`,
       story: [
         `${showTime(knownUs)}: ${element} had been acknowledged or read.`,
-        `${showTime(toUs)}: a read began that did not return it.`,
+        `${showTime(toUs)}: a later read began, and did not return ${element}.`,
       ],
       operations: [],
       fromUs: knownUs,

@@ -15,8 +15,8 @@ import { keyInRequest, MOST_KEYS } from './keys.js';
 
 const options = z.object({
   isolation: ISOLATION,
-  keys: wholeNumber(10, { min: 1, max: MOST_KEYS }).describe('keys in use at a time'),
-  steps: wholeNumber(4, { min: 1 }).describe('largest number of steps in a transaction'),
+  keys: wholeNumber(10, { min: 1, max: MOST_KEYS }).describe('number of keys in use at a time'),
+  steps: wholeNumber(4, { min: 1 }).describe('maximum number of reads and writes in a transaction'),
   uses: wholeNumber(16, { min: 1 }).describe('number of writes to a key before clients switch to a new key'),
 });
 

@@ -33,7 +33,7 @@ describe('the faults that Docker can inject', () => {
   it("do not include twins or amnesia of another project's server, and the reason names the simulator", () => {
     expect(abilitiesFor(etcd).byzantine).toEqual({
       able: false,
-      reason: expect.stringMatching(/two copies of a node of etcd .* copy its disk .* --backend sim$/),
+      reason: expect.stringMatching(/a node of etcd into a traitor, .* clone the node or its disk, .* --backend sim$/),
     });
   });
 

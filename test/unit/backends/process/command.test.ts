@@ -25,9 +25,9 @@ it.each([
   ['#!\n', 'names no interpreter', '#!/usr/bin/env python3'],
   ['#!/bin/sh\r\necho\r\n', 'ends in CRLF', 'LF line endings'],
   ['\uFEFF#!/bin/sh\n', 'byte order mark', 'without BOM'],
-  ['#!/no/python\n', 'names /no/python', 'Install it'],
-  ['#!/usr/bin/env no-python\n', 'no-python, which is not in PATH', 'Install it'],
-  ['#!/usr/bin/env -S no-python -u\n', 'no-python, which is not in PATH', 'Install it'],
+  ['#!/no/python\n', 'names /no/python', 'Install the interpreter'],
+  ['#!/usr/bin/env no-python\n', 'no-python, which is not in PATH', 'Install the interpreter'],
+  ['#!/usr/bin/env -S no-python -u\n', 'no-python, which is not in PATH', 'Install the interpreter'],
   ['PK\x03\x04\0', 'an archive', 'java -jar'],
 ])('refuses the program %j: %s', (text, message, wayOut) => {
   expect(() => commandOf({ file: script(text), args: [] })).toThrow(refusal(message, wayOut));

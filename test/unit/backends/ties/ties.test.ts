@@ -70,7 +70,9 @@ describe('the first starts', () => {
     const [dependsOn, does] = [{ init: 'completed' } as const, { init: { ends: 2, code: 1 } }];
     const machines: Machines = { init: {}, n1: { dependsOn, startsWithout: ['init'] } };
     expect(await starts(machines, does)).toEqual({ init: 0, n1: 2 });
-    await expect(starts({ ...machines, n2: { dependsOn } }, does)).rejects.toThrow('the job init ended with 1');
+    await expect(starts({ ...machines, n2: { dependsOn } }, does)).rejects.toThrow(
+      'the job init ended with exit code 1',
+    );
   });
 
   it("wait for an image's own check as long as that says, and not if it has none", async () => {
@@ -86,7 +88,7 @@ describe('the first starts', () => {
 
   it('fail with a command that follows a start', async () => {
     await expect(starts({ n1: { postStart: [{ command: ['hook'] }] } })).rejects.toThrow(
-      '`hook`, which follows the start of n1, ended with 7',
+      "n1's post-start command `hook` ended with 7",
     );
   });
 
@@ -103,14 +105,14 @@ describe('the first starts', () => {
     [{ n1: { dependsOn: { inti: 'started' } }, init: {} }, 'n1 depends on "inti", which is neither'],
     [{ n1: {}, a: { dependsOn: { n4: 'started' } } }, 'a depends on "n4", which is neither'],
     [{ n1: {}, a: { dependsOn: { n0: 'started' } } }, 'a depends on "n0", which is neither'],
-    [{ n1: {}, a: { dependsOn: { n1: 'completed' } } }, 'a waits for the end of n1, which is a server'],
+    [{ n1: {}, a: { dependsOn: { n1: 'completed' } } }, 'a waits for n1 to exit, but n1 is a server'],
     [{ n1: {}, a: { dependsOn: { n1: 'healthy' } } }, 'n1 is healthy, but n1 has no `healthCheck`'],
   ])('are refused if no order can work (%#)', async (machines, message) => {
     await expect(starts(machines)).rejects.toMatchObject({ code: 'plugin', message: expect.stringContaining(message) });
   });
 
   it.each([
-    ['completed', { ends: 1, code: 3 }, 'the job a ended with 3'],
+    ['completed', { ends: 1, code: 3 }, 'the job a ended with exit code 3'],
     ['completed', {}, 'the job a did not end within 5 s'],
     ['healthy', { ends: 1 }, 'a ended before it was healthy'],
     ['healthy', {}, 'a did not get healthy within 5 s. Its check `ping` ended with 7:\nno leader'],
@@ -171,7 +173,7 @@ describe('fixed addresses', () => {
   });
 
   it.each([
-    ['10.1.2.253', 'is also that of n1'],
+    ['10.1.2.253', 'is already used by n1'],
     ['10.2.2.2', 'is outside 10.1.0.0/16'],
     ['10.1.2.255', 'is reserved'],
   ])('cannot have %s, which %s', (address, why) => {

@@ -149,7 +149,7 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
   it('ends the run if a program fails because the simulator has refused it something', async () => {
     const failing = (script: string) =>
       withCluster({ companions: { tools } }, (cluster) => start(cluster, 'tools', bash(script)).result());
-    await expect(failing(': > /usr/file')).rejects.toThrow('bash on tools wants to change a file of the machine');
+    await expect(failing(': > /usr/file')).rejects.toThrow('bash on tools wants to change a file of the host machine');
     expect(await failing(': > /usr/file; echo wrong >&2; exit 1')).toMatchObject({ code: 1 });
   });
 
@@ -158,7 +158,9 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
       await start(cluster, 'tools', bash(': > /usr/cache; true')).result();
       return start(cluster, 'tools', bash(': > /usr/file')).result();
     };
-    await expect(withCluster({ companions: { tools } }, main)).rejects.toThrow('wants to change a file of the machine');
+    await expect(withCluster({ companions: { tools } }, main)).rejects.toThrow(
+      'wants to change a file of the host machine',
+    );
   });
 
   it('is refused if its program is WebAssembly', async () => {

@@ -137,7 +137,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
       expect(inlinedIn(moved)).toEqual(inlinedIn(file));
       const lost = changed('lost', (bytes) => bytes.fill(table, word(37), word(49)));
       expect(inlinedIn(lost)).toEqual([]);
-      expect(saidOf(lost)).toMatch(/cannot read where lost has inlined functions.*-gcflags=all=-l/);
+      expect(saidOf(lost)).toMatch(/cannot see the inlined functions of lost.*-gcflags=all=-l/);
       const shifted = changed('shifted', (bytes) => bytes.copyWithin(word(21), word(20), word(45)));
       expect(saidOf(shifted)).toMatch(/cannot read Go's table of functions in shifted/);
       const later = changed('later', (bytes) =>

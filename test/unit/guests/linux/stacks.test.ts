@@ -97,7 +97,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
           return new StackReader({ all: false, mayDump: true }).read(inspector);
         }).finally(() => vi.unstubAllEnvs());
         expect(stacks[0]?.frames[0]).toMatchObject({ name: 'store', line: lineOf('inspected.c', 'store') });
-        expect(notes).toEqual([expect.stringMatching(/needs a core in .*missing: ENOENT.* guessed/)]);
+        expect(notes).toEqual([expect.stringMatching(/could not write a core dump to .*missing: ENOENT.* guessed/)]);
       });
     });
 

@@ -233,7 +233,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
 
     it.each([
       ['sctp', /^n1 needs sockets of the protocol 132, .*It logged: sctp: Protocol not supported/],
-      ['/var/state', /^n1 wants to change a file of the machine/],
+      ['/var/state', /^n1 wants to change a file of the host machine/],
       ['/proc/zoneinfo', /^n1 needs a file in \/proc or \/sys/],
     ])('is not blamed if it ends because %s is refused, but for a later error', async (what, message) => {
       await expect(outcomeOf(await act('refused', what), 1)).rejects.toThrow(message);

@@ -83,7 +83,7 @@ describe.skipIf(isLacking)('machines in the simulator', () => {
     const machines = { job: machine({}, 'echo no key; exit 3'), n1: { dependsOn: { job: 'completed' } } } as const;
     await expect(among(machines, async () => {})).rejects.toMatchObject({
       code: 'not-ready',
-      message: expect.stringMatching(/the job job ended with 3\nThe last lines of job's log:\n.*no key/),
+      message: expect.stringMatching(/the job job ended with exit code 3\nThe last lines of job's log:\n.*no key/),
     });
   });
 });
@@ -266,7 +266,11 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
   });
 
   restInTurn(it).each<[string, Machines, Record<string, string | string[]>]>([
-    ['reader changes /theirs/new in the volume v, which only n1 may change', owned, { reader: 'echo > /theirs/new' }],
+    [
+      'reader changes /theirs/new in the volume v, but after n1 has started, only n1 may change',
+      owned,
+      { reader: 'echo > /theirs/new' },
+    ],
     [
       'n2 changes /v/new in the volume v, which is on the disk of n1',
       { n1: at('/v'), n2: at('/v') },
@@ -279,7 +283,7 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
       { n1: lock('/var/data/db'), reader: lock('/theirs/db') },
     ],
     [
-      'the `files` of two have conf in the volume v, but one has a different file at that path',
+      'the `files` of two put conf into the volume v, but one has a different file at that path',
       { n1: {}, one: giving('1'), two: { ...giving('2'), dependsOn: { one: 'started' } } },
       {},
     ],

@@ -58,7 +58,7 @@ describe('a module that is no command of WASI preview 1', () => {
       assemble({ imports: [imported('fd_write', TYPE.pair)] }),
     ],
     ['exports no _start', assemble({ start: '_initialize' })],
-    ['starts with more than the 512 MiB', assemble({ memory: [0, ...unsigned(9000)] })],
+    ['needs more initial memory than the 512 MiB', assemble({ memory: [0, ...unsigned(9000)] })],
   ])('is refused with a way out: %s', async (words, bytes) => {
     await expect(loadWasi(bytes, 'node.wasm')).rejects.toMatchObject({
       name: 'AssayError',

@@ -126,7 +126,7 @@ describe('an HTTP client', () => {
 
   it('sends nothing that HTTP cannot carry', async () => {
     await expect(received({ body: 1, rawBody: '1' })).rejects.toThrow('either `body` or `rawBody`');
-    await expect(received({ method: 'GET /' })).rejects.toThrow('"GET /" is no method of HTTP');
+    await expect(received({ method: 'GET /' })).rejects.toThrow('"GET /" is not an HTTP method');
   });
 
   it.each(['off', 'follower'] as const)('finds the one node that serves if the others are %s', async (mode) => {

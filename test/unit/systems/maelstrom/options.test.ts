@@ -9,7 +9,7 @@ import { DIALECTS } from '../../../../src/systems/maelstrom/workloads/index.js';
 
 it('--args is split as a shell does', () => {
   expect(wordsOf(` --bug  'a b'"c \\" d" e\\ f '' `)).toEqual(['--bug', 'a bc " d', 'e f', '']);
-  expect(() => wordsOf("it's")).toThrow("--args has a ' at character 3 that is never completed");
+  expect(() => wordsOf("it's")).toThrow("--args has an unmatched ' at character 3");
   fc.assert(
     fc.property(fc.array(fc.string()), (words) => {
       expect(wordsOf(words.map(quote).join(' '))).toEqual(words);

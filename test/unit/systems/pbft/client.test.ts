@@ -393,7 +393,9 @@ describe('the PBFT system', () => {
       id: 'c1',
       timeoutMs: 1,
     };
-    expect(() => pbft.client(clientContext)).toThrow('clients of pbft need keys, and this cluster makes none');
+    expect(() => pbft.client(clientContext)).toThrow(
+      'clients of pbft need keys to authenticate their requests, but this cluster does not generate keys',
+    );
   });
 
   inTurn(it)('refuses a run with fewer nodes before anything starts', async () => {

@@ -212,7 +212,7 @@ describe("the Raft system's options", () => {
   it('leases require CheckQuorum', async () => {
     await expect(plan({ reads: 'lease', checkQuorum: 'false' })).rejects.toMatchObject({
       code: 'bad-option',
-      message: expect.stringMatching(/option "checkQuorum" of system raft .*is required by leases/),
+      message: expect.stringMatching(/option "checkQuorum" of system raft .*must be true for lease reads/),
     });
     await expect(plan({ reads: 'lease' })).resolves.toMatchObject({ systemOptions: { checkQuorum: true } });
   });

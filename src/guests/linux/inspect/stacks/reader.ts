@@ -40,7 +40,7 @@ export class StackReader {
     const why = dumpOf(program)
       ? 'Assay did not ask the language runtime for a stack dump, because that would end the replay. To get that dump, use --stacks without --gdb and --exec.'
       : "The runtime cannot print your program's frames here.";
-    return { stacks, notes: [...notes, `These are the frames of the runtime of ${language}. ${why}`] };
+    return { stacks, notes: [...notes, `These frames belong to the ${language} runtime, not to your code. ${why}`] };
   }
 }
 
@@ -62,6 +62,6 @@ function crashOf(program: Program): Stacks {
 
 function orThreads(program: Program, dumped: readonly Stack[]): Stacks {
   if (dumped.length > 0) return { stacks: dumped, notes: [] };
-  const note = `${program.language} has printed no stacks. It is starting or ending, or its output is discarded.`;
+  const note = `${program.language} has printed no stacks. Either the process is starting or exiting, or its output is discarded.`;
   return { stacks: program.threads.map((thread) => stackOfThread(program, thread, [])), notes: [note] };
 }

@@ -14,7 +14,7 @@ import { type Frame, MOST_FRAMES, nativeFrame, type Stacks, stackOfThread } from
 const SETTINGS = ['auto-load off', 'debuginfod enabled off', 'libthread-db-search-path /dev/null'];
 const LONGEST_MS = 120_000;
 
-const GUESSED = 'so these stacks are guessed, and may have frames of calls that have returned';
+const GUESSED = 'so these stacks are guessed, and may include calls that have already returned';
 
 /** @param threads some of the program's */
 export function nativeStacks(program: Program, threads: readonly Thread[]): Stacks {
@@ -27,7 +27,7 @@ export function nativeStacks(program: Program, threads: readonly Thread[]): Stac
   const own = stacks.flatMap((stack) => stack.frames).filter(({ owner }) => owner === 'program');
   const lacksLines = !program.language && own.length > 0 && own.every(({ line }) => line === undefined);
   const notes = [
-    ...(gdb === undefined ? [`There is no gdb, ${GUESSED}. Install it (Debian: apt install gdb).`] : []),
+    ...(gdb === undefined ? [`There is no gdb, ${GUESSED}. Install gdb (Debian: apt install gdb).`] : []),
     ...(failure === undefined ? [] : [`gdb has failed (${failure}), ${GUESSED}.`]),
     ...(lacksLines
       ? [`${program.executable?.path} has no line information. Build it with -g, and do not strip it.`]
@@ -57,7 +57,7 @@ function unwind(gdb: string, program: Program, threads: readonly Thread[]): { fr
   } catch (error) {
     const { code, syscall } = error as NodeJS.ErrnoException;
     if (syscall === undefined) throw error;
-    return { failure: `it needs a core in ${tmpdir()}: ${code}` };
+    return { failure: `Assay could not write a core dump to ${tmpdir()}: ${code}` };
   } finally {
     if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
   }

@@ -196,7 +196,7 @@ describe("a user's mapping", () => {
     expect(run(text.replace('"done"', '"dome"'), 1)).toMatchObject({
       verdict: 'unknown',
       summary:
-        "Assay found no message with the name that the mapping gives for AppendEntries.leaderCommit, so it could check only some of Raft's rules.",
+        "Assay found no message that uses your mapping's name for AppendEntries.leaderCommit, so it could check only some of Raft's rules.",
     });
     expect(run(text.replace('"ballot"', '"ballet"'), 0)).toMatchObject({
       verdict: 'unknown',

@@ -49,7 +49,7 @@ describe('steps that nodes write themselves', () => {
 
   it.each([
     [{ name: 'State', role: 'king' }, 'role: there is no role "king"'],
-    [{ name: 'Vote', node: 'n2' }, 'node: it may be left out, or be "n1"'],
+    [{ name: 'Vote', node: 'n2' }, 'node: must be "n1" or be left out'],
     [{ name: 'Send', to: 'n0' }, 'message: '],
   ])('are named with node and text if they are malformed: %j', (step, problem) => {
     const text = JSON.stringify({ kind: 'trace', ...step });
