@@ -39,7 +39,10 @@ expect.extend({
     const { verdict, partitions } = check(model, history, options);
     // An undecided history fails `not.toBeLinearizable` as well.
     if (verdict === 'unknown') {
-      return { pass: this.isNot === true, message: () => 'The checker reached its limit before it could decide.' };
+      return {
+        pass: this.isNot === true,
+        message: () => 'The checker reached its limit before it could decide whether the history is linearizable.',
+      };
     }
     const lines = partitions.flatMap(({ violation }) =>
       (violation?.operations ?? []).map((index) => `  ${index}: ${JSON.stringify(history[index])}`),

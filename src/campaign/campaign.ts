@@ -36,7 +36,7 @@ import { WrongInput } from './wrong-input.js';
 /** @throws AssayError `bad-argument` unless `jobs` is a positive integer */
 export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {
   if (Number.isInteger(jobs) && jobs >= 1) return;
-  throw new AssayError('bad-argument', `jobs cannot be ${jobs}`, 'Give a whole number of at least 1.');
+  throw new AssayError('bad-argument', `jobs cannot be ${jobs}`, 'Pass a whole number of at least 1.');
 }
 
 /**

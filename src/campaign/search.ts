@@ -220,7 +220,7 @@ export function earlierSearch(
   if (given.system === record.system && (wasUsers ? !isUsers : isUsers?.replacesBuiltIn)) {
     throw new AssayError(
       'bad-argument',
-      `the ${noun} ${record.id} tested ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own" : 'yours'}`,
+      `the ${noun} ${record.id} tested ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own system" : 'your plugin'}`,
       `Resume the ${noun} in a folder ${wasUsers ? 'with' : 'without'} that plugin, or leave out --resume to start a new ${noun}.`,
     );
   }

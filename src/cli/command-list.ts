@@ -4,7 +4,7 @@ import type { Session } from './session.js';
 const GROUPS = {
   test: 'Test a system:',
   failure: 'Understand a failure:',
-  files: 'Check what is recorded:',
+  files: 'Check recorded results:',
   setUp: 'Set up:',
 } as const;
 
@@ -51,7 +51,8 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: 'explore',
     group: GROUPS.test,
     summary: 'search for bugs that need exact timing',
-    description: 'search for bugs that need exact timing: faults at single steps and messages of a small cluster',
+    description:
+      'search for bugs that need exact timing: inject faults at individual steps and messages in a small cluster',
     load: async () => (await import('./commands/explore.js')).addExplore,
   },
   {
@@ -72,15 +73,15 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'debug',
     group: GROUPS.failure,
-    summary: 'stop a replay at a moment, and look inside the nodes',
+    summary: 'stop a replay at a chosen time, and inspect the nodes',
     description:
-      'replay a simulated run or a schedule file up to its violation or another moment, and look inside the nodes',
+      'replay a simulated run or a schedule file up to its violation or a chosen time, and inspect the nodes',
     load: async () => (await import('./commands/debug.js')).addDebug,
   },
   {
     name: 'shrink',
     group: GROUPS.failure,
-    summary: 'reduce a failed run to a story of a few steps',
+    summary: 'reduce a failed run to a few faults and operations',
     description:
       'reduce a failed run (its id, its folder or latest) to a few faults and operations, and print them step by step',
     load: async () => (await import('./commands/shrink.js')).addShrink,

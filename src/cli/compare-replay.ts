@@ -62,7 +62,7 @@ function noteChanges({ programHash, shows, revision }: Schedule, played: RunReco
   const change = changeOfProgram(programHash, played);
   if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
   const corrected = shows && corrections(revision, played);
-  if (corrected) session.print(pc.yellow(`Since this schedule was made, ${corrected}, so its events may differ.`));
+  if (corrected) session.print(pc.yellow(`Since this schedule was made, ${corrected}, so the events may differ.`));
 }
 
 /** @param flags those that have replaced options of the system */
@@ -71,7 +71,7 @@ function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly str
   if (earlier.cutOff && !again.cutOff) {
     session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
     const corrected = corrections(earlier.revision, again);
-    if (corrected) session.print(pc.yellow(`Since then, ${corrected}, so its events may differ.`));
+    if (corrected) session.print(pc.yellow(`Since the original run, ${corrected}, so the events may differ.`));
   } else if (earlier.streamHash === undefined && again.streamHash !== undefined) {
     session.print(pc.yellow(whyNotCompared(earlier)));
     if (change) session.print(pc.yellow(`Since then, ${change}.`));

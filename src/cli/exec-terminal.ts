@@ -35,7 +35,7 @@ export function execTerminal(words: readonly string[], session: Session): Termin
       if (!isatty(STDIN)) return isFirst ? readScript() : undefined;
       if (isFirst)
         session.note(
-          'Type one command per line. Commands have no terminal, and simulated time passes only while one runs. Ctrl-D exits.',
+          'Type one command per line. Commands have no terminal, and simulated time passes only while a command runs. Ctrl-D exits.',
         );
       process.stderr.write(prompt);
       const line = readSome();

@@ -26,7 +26,9 @@ export async function tellHowOften(
       },
     }),
   );
-  const others = measured.others.map((each) => ` ${each.tries} had ${nameOf(each.failure)}.`).join('');
+  const others = measured.others
+    .map((each) => ` ${count(each.tries, 'attempt')} had ${nameOf(each.failure)}.`)
+    .join('');
   session.print(
     `With different timings, ${nameOf(failure)} occurred in ${measured.failed} of ${count(measured.tries, 'attempt')}, and ${measured.reached} reached the situation that triggered the bug.${others}`,
   );

@@ -16,14 +16,18 @@ export async function loadArchive(
   digest?: string,
 ): Promise<OpenedArchive> {
   if (!isFile(file))
-    throw new AssayError('not-found', `there is no archive ${file}`, '`assay replay RUN --pack FILE` writes one.');
+    throw new AssayError(
+      'not-found',
+      `there is no archive ${file}`,
+      '`assay replay RUN --pack FILE` writes an archive.',
+    );
   const manifest = await readManifest(file);
   const what = `a run of ${manifest.system}, packed by Assay ${manifest.assay}, ${showSize(manifest.bytes)} unpacked`;
   if (!isTrusted) {
     throw new AssayError(
       'bad-argument',
       `${file} (${what}) contains code, which would run with your full permissions`,
-      'If you trust whoever made it, add --trust. `tar -tvf` lists its files.',
+      'If you trust whoever made the archive, add --trust. `tar -tvf` lists its files.',
     );
   }
   session.note(`Opening ${file}: ${what}`);

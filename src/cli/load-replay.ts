@@ -106,7 +106,7 @@ export async function loadDebugged(
   if (!examination) return await loadReplay(name, store, session, command);
   const { options, step } = examination;
   const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
-  session.note(`Replaying the doctor's steps with ${options.system}, of which "${step}" failed`);
+  session.note(`Replaying \`assay doctor ${options.system}\`, in which the step "${step}" failed`);
   return { kind: 'examination', ...examination, ...withGivenOptions(options, catalogue, command) };
 }
 

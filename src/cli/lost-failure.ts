@@ -151,7 +151,7 @@ async function tryNearby(
   const unknown = made.filter(({ record }) => record.verdict === 'unknown').length;
   const unjudged = unknown > 0 ? `, of which ${unknown} ended without a verdict` : '';
   const reached = made.filter(({ outcome }) => outcome === 'passed').length;
-  const reach = reached < made.length ? ` ${reached} reached the situation that triggered the bug.` : '';
+  const reach = reached < made.length ? ` ${count(reached, 'run')} reached the situation that triggered the bug.` : '';
   const what = others.size > 0 ? failure.rule : 'violation';
   session.print(`No ${what} in ${count(made.length, 'run')} with slightly different timing${unjudged}.${reach}`);
   return { leavesDoubt: others.size > 0 || made.length < tries };

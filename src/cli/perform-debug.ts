@@ -68,7 +68,9 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
       hasStopped = true;
       view.clear();
       if (examination && moment.kind === 'end' && stop.timeUs !== examination.endUs)
-        session.note(pc.yellow(`This replay differs: the doctor's steps had ended at ${showTime(examination.endUs)}.`));
+        session.note(
+          pc.yellow(`This replay differs: the original \`assay doctor\` run ended at ${showTime(examination.endUs)}.`),
+        );
       if (isQuiet) session.note(describeStop(stop));
       else session.print(describeStop(stop));
     },

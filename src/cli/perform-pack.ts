@@ -42,7 +42,7 @@ export async function performPack(
   if (record.facts.program?.includes('in lock-step'))
     session.print(
       pc.yellow(
-        'Assay does not see which files a node in lock-step opens, so the archive may lack some. If the node needs files that are not listed here, copy them to the other machine.',
+        'The archive may be incomplete, because Assay does not see which files a node in lock-step opens. If the node needs files that are not listed here, copy them to the other machine.',
       ),
     );
   if (record.streamHash !== played.streamHash)

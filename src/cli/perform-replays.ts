@@ -40,7 +40,7 @@ export async function performReplays(
   const isSideBySide = mostlyWaits(traitsOf(options.backend, catalogue));
   const pace = isSideBySide ? 'side by side' : 'one after the other';
   session.note(
-    `In real time, timing decides whether ${nameOf(failure)} recurs, so ${count(times, 'replay')} run ${pace}.`,
+    `Outside the simulator, ${nameOf(failure)} may not recur every time, so Assay runs ${count(times, 'replay')} ${pace}.`,
   );
   const { played, failed, others } = await withProgress(session, (signal, view) => {
     const headroom = new Headroom(Math.min(MOST_AT_ONCE, mostWaitingRuns()));

@@ -35,7 +35,7 @@ export async function replayFolder(
   if (pack === undefined) return;
   const { performPack } = await import('./perform-pack.js');
   const shown = news.flatMap(({ name, runId }) => (runId ? { name, runId } : []));
-  if (shown.length === 0) session.noteUnused('--pack', 'no bug has occurred');
+  if (shown.length === 0) session.noteUnused('--pack', 'no stored bug occurred again, so there is nothing to pack');
   for (const { name, runId } of shown) {
     const played = await store.open(runId).readRecord();
     const file = shown.length === 1 && /\.(tar\.gz|tgz)$/.test(pack) ? pack : join(pack, `${name}.tar.gz`);

@@ -6,7 +6,7 @@ import { AssayError } from '../core/kernel/errors.js';
  */
 export const REQUIRED_NODE = '^20.15.0 || >=22.2.0';
 
-const WAY_OUT = 'Install Node 24, Node 22 from 22.2 on, or Node 20 from 20.15 on.';
+const WAY_OUT = 'Install Node 24, Node 22 (22.2 or later), or Node 20 (20.15 or later).';
 
 /** The error for a version of Node that Assay does not run on. Undefined for the others. */
 export function nodeShortcoming(version: string): AssayError | undefined {

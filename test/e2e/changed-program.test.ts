@@ -167,9 +167,11 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
       const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
       const fixed = await prove('--bin', './fixed', '--sync', 'first');
       expect(fixed.stderr).toMatch(
-        /\d+ attempts must reach the situation that triggered the bug, without failing. That takes at least/,
+        /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
       );
-      expect(fixed.stdout).toMatch(/lost-write is gone, with a confidence of 99.* Before the change, it occurred in/);
+      expect(fixed.stdout).toMatch(
+        /lost-write is gone, with a confidence of 99.* Before the change, the failure occurred in/,
+      );
       expect(fixed.exitCode).toBe(0);
       const slower = await prove('--delay', '3000');
       expect(slower.stdout).toContain('lost-write is still there');

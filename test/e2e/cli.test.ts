@@ -290,7 +290,7 @@ describe('commands over recorded runs', () => {
     writeFileSync(history, readRecorded(history).slice(0, -20));
     rmSync(`${history}.gz`);
     const { exitCode, stderr } = await quickAssay(folder, ['check', history, '--model', 'cas-register']);
-    expect(stderr).toMatch(/line \d+, the last of .*, is cut off/);
+    expect(stderr).toMatch(/the last line of .* \(line \d+\) is cut off/);
     expect(exitCode).toBe(0);
   });
 

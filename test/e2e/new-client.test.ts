@@ -19,7 +19,8 @@ describe('assay new client', async () => {
       `writes a client in ${language} that passes the doctor with the server of \`assay new system\``,
       async () => {
         const folder = temporaryFolder();
-        await quickAssay(folder, ['new', 'system', 'mine']);
+        const system = await quickAssay(folder, ['new', 'system', 'mine']);
+        expect(system.stdout).toContain('First, check the adapter: npx --no assay doctor mine\nTry it:');
         const { stdout } = await quickAssay(folder, ['new', 'client', 'own', '--language', language, '--json']);
         const { build = 'true', field } = JSON.parse(stdout);
         await execa('sh', ['-c', build], { cwd: folder });
@@ -41,9 +42,9 @@ describe('assay new client', async () => {
   }
 
   it.each([
-    [['client', 'x', '--language', 'javascript'], /no client in javascript.*python, go, java/s],
-    [['node', 'x', '--language', 'java'], /no node in java/],
-    [['client', 'systems'], /Assay reads the folder of that name/],
+    [['client', 'x', '--language', 'javascript'], /no client template for the language javascript.*python, go, java/s],
+    [['node', 'x', '--language', 'java'], /no node template for the language java/],
+    [['client', 'systems'], /Assay reserves the folder of that name/],
   ])('refuses %j', async (words, message) => {
     const folder = temporaryFolder();
     const refusal = { exitCode: 254, stderr: expect.stringMatching(message) };

@@ -41,7 +41,7 @@ describe('assay new node', async () => {
     [['node', 'x', '--language', 'pyton'], /Did you mean "python"/],
     [['workload', 'x', '--language', 'go'], /a workload has no --language/],
     [['node', '../x'], /a node cannot be called "..\/x"/],
-    [['node', 'workloads'], /Assay reads the folder of that name/],
+    [['node', 'workloads'], /Assay reserves the folder of that name/],
   ])('refuses %j', async (words, message) => {
     const folder = temporaryFolder();
     expect(await quickAssay(folder, ['new', ...words])).toMatchObject({

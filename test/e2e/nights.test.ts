@@ -128,7 +128,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     const history = JSON.parse(project.read('bugs/nights.json'));
     history.nights.push({ ...history.nights[0], at: new Date().toISOString() });
     project.write('bugs/nights.json', JSON.stringify(history));
-    expect((await assay(project.folder, ['merge', 'one/parts'])).stderr).toContain('already has the later campaign');
+    expect((await assay(project.folder, ['merge', 'one/parts'])).stderr).toContain(
+      'was already updated by the later campaign',
+    );
   });
 });
 

@@ -100,7 +100,9 @@ describe('assay spec check', () => {
 describe('assay spec simulate', () => {
   it('exits with 0 after the requested number of walks', async () => {
     const { exitCode, stdout } = await spec('simulate', 'raft', '--walks', '20', '--seed', '1');
-    expect(stdout).toContain('valid: no invariant was violated in 20 random walks; other walks may violate one');
+    expect(stdout).toContain(
+      'valid: no invariant was violated in 20 random walks; other walks may still find a violation',
+    );
     expect(exitCode).toBe(0);
   });
 
@@ -153,9 +155,9 @@ describe('assay spec', () => {
     [['check', 'raft', '--nodes', '7', '--symmetry'], '--symmetry does not work with 7 nodes\nUse at most 6 nodes'],
     [
       ['check', 'pbft', '--terms', '3'],
-      'pbft has no option --terms\nLeave it out. pbft has --nodes, --views, --log, --traitors, --sequences,',
+      'pbft has no option --terms\nRemove the flag. pbft has --nodes, --views, --log, --traitors, --sequences,',
     ],
-    [['simulate', 'raft', '--traitors', 'n1'], 'raft has no option --traitors\nLeave it out. raft has --nodes'],
+    [['simulate', 'raft', '--traitors', 'n1'], 'raft has no option --traitors\nRemove the flag. raft has --nodes'],
     [['check', 'pbft', '--nodes', '3'], 'pbft needs at least 4 nodes\nSet --nodes to 4 or more.'],
     [['check', 'pbft', '--traitors', '1'], '--traitors cannot be "1"\nPass names such as n1,n3, or "none".'],
     [['check', 'pbft', '--traitors', 'n5'], 'n5 cannot be a traitor: there are only 4 nodes\nName nodes up to n4'],

@@ -29,7 +29,7 @@ describe('without TLC', () => {
       /none\.jar, which does not exist\nDownload https.*tla2tools\.jar to/,
     ],
     [['trace', 'log.ndjson', '--spec', 'Counter.tla', '--main', 'M'], /--main needs a Quint specification/],
-    [['check', 'Counter.tla', '--nodes', '3'], /--nodes is not for a specification in TLA\+/],
+    [['check', 'Counter.tla', '--nodes', '3'], /--nodes does not apply to a specification in TLA\+/],
   ])('assay spec %j says the way out', async (args, message) => {
     const { stderr, exitCode } = await quickAssay(project(), ['spec', ...args], { TLA2TOOLS: 'none.jar' });
     expect(stderr).toMatch(message);

@@ -37,7 +37,8 @@ export function afterNight(
         [...unexplained, ...entry.assumed].some((each) => looksLike(each, symptom)) ||
         tonight.listed?.some((each) => isLike(symptom, each)),
     );
-    if (isDoubted && !occurs(entry) && !entry.bug.fixed) notes.push('But the campaign found a similar violation.');
+    if (isDoubted && !occurs(entry) && !entry.bug.fixed)
+      notes.push('But the campaign found a similar violation, which may be this bug.');
     advance(entry, stateOf(entry, now, isDoubted), now, nights);
     return newsOf(entry, notes);
   });
@@ -124,7 +125,7 @@ function newsOf(entry: Entry, notes: string[]): BugNews {
   const verdict: Verdict = reason || bug.fixed ? 'valid' : occurs(entry) ? 'invalid' : 'unknown';
   if (bug.reason && verdict !== 'valid')
     notes.push(
-      'This bug is no longer accepted as known, because it had seemed fixed. To accept it again, write a new reason.',
+      'This bug is no longer accepted as known, because it seemed fixed in an earlier campaign. To accept the bug again, write a new reason.',
     );
   const [shown] = [...failed, ...entry.found.map(({ runId, examined }) => ({ runId, file: examined?.schedule.file }))];
   const schedules = bug.schedules.toSorted(
@@ -142,15 +143,15 @@ function notesOf(entry: Entry): string[] {
   return [
     isClean &&
       (tries > 0
-        ? `It did not occur in ${count(tries, 'replay')} of its schedules.`
-        : 'Its schedules were not replayed.'),
+        ? `The bug did not occur in ${count(tries, 'replay')} of its schedules.`
+        : 'The schedules of this bug were not replayed.'),
     isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
     !occurs(entry) && doubts.length > 0 && `A schedule is undecided, because ${enumerated(doubts)}.`,
     unshrunk > 0 &&
       `The campaign did not shrink ${count(unshrunk, 'other violation')} that looked like this bug (one run can have several violations).`,
     occurs(entry) &&
       bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
-      'It is not shrunk yet. The next campaign tries again to shrink it.',
+      'This bug is not shrunk yet. The next campaign tries again to shrink it.',
     occurs(entry) &&
       !bug.schedules.some(canProve) &&
       'The bug reproduces too rarely with other timings, so replays cannot yet show that it is fixed.',

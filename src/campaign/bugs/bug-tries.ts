@@ -95,7 +95,7 @@ function outcomeOf({ tried, headline, counts }: RunSummary, wanted: Wanted, othe
   if (outcome === 'failed' || isOwn) return { ...tried, outcome: 'failed' };
   const { trigger } = wanted;
   const isIdle = trigger !== undefined && counts.faults[trigger]?.confirmed === 0;
-  return isIdle ? { ...tried, outcome: 'missed', why: `its fault ${trigger} had no effect` } : tried;
+  return isIdle ? { ...tried, outcome: 'missed', why: `the ${trigger} fault had no effect` } : tried;
 }
 
 /** A power failure may be needed only for its restart. */

@@ -74,7 +74,7 @@ export async function sumOfBugs(
 ): Promise<BugsState | undefined> {
   const states = parts.flatMap(({ bugs }) => bugs ?? []).sort((left, right) => right.at.localeCompare(left.at));
   if (!states[0] && path)
-    throw new AssayError('bad-argument', 'the shards were made without --bugs', 'Pass --bugs to each shard too.');
+    throw new AssayError('bad-argument', 'the shards ran without --bugs', 'Pass --bugs to each shard too.');
   if (!states[0] || !parts[0]) return undefined;
   const folder = await openBugFolder(path ?? states[0].folder, parts[0].system);
   const entered = states.find(({ at }) => folder.history?.nights.some((night) => night.at === at));
@@ -105,7 +105,8 @@ function requireFit({ path, schedules, history }: BugFolder, { replays, at, nigh
   if (nights.length > 0 && !history)
     throw new AssayError('bad-argument', `${path} no longer has its list of earlier campaigns`, wayOut);
   const later = history?.nights.find((night) => night.at > at && nights.every((known) => known.at !== night.at));
-  if (later) throw new AssayError('bad-argument', `${path} already has the later campaign ${later.campaign}`, wayOut);
+  if (later)
+    throw new AssayError('bad-argument', `${path} was already updated by the later campaign ${later.campaign}`, wayOut);
   const lost = replays.find(({ file, conclusion }) => conclusion === 'occurs' && !schedules.has(file));
   if (!lost) return;
   const message = `${lost.file} failed in this campaign, but belongs to no bug in ${path}`;

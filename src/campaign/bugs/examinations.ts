@@ -96,7 +96,7 @@ export class Examinations {
     const threads = ShrinkThreads.of(ofRun, jobs, environment.catalogue, traces, pool?.idleThreads?.());
     const position = { number: 0, of: 0, title: `shrinking ${nameOf(occurrence.failure)}` };
     const { signal, perform, headroom } = environment;
-    const settings = { catalogue, signal, perform, leftMs, label: 'which faults it needs' };
+    const settings = { catalogue, signal, perform, leftMs, label: 'finding the faults that the bug needs' };
     const { schedule, options, runId } = await examine(occurrence, found, {
       ...settings,
       ...{ store, record, threads, headroom, onStored },
@@ -111,7 +111,7 @@ export class Examinations {
     if (!entries.some(({ bug }) => bug.schedules.some(({ file }) => file === schedule.file))) return;
     const tries = await measureOld(
       options,
-      new BugTries(options, schedule.shows, { ...settings, label: 'how often it fails' }),
+      new BugTries(options, schedule.shows, { ...settings, label: 'measuring how often the bug occurs' }),
     );
     // Other timings may break other rules. The user sees these before they accept the bug.
     for (const { outcome, other } of tries)

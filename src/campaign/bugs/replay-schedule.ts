@@ -56,7 +56,7 @@ export class ScheduleReplay {
     const [need] = this.schedule.shows.needs;
     if (question === 'return' && need && !this.schedule.isUnshrunk && (await aside.without(need))) {
       result.conclusion = 'undecided';
-      result.why = `it now also fails without ${need}, which the stored bug needed, so another bug hides the result`;
+      result.why = `it now also fails without ${need}. The stored bug needed that fault, so another bug hides the result`;
       return;
     }
     result.clean = undefined;

@@ -16,11 +16,11 @@ const countSchema = z.number().int().nonnegative();
 const filesSchema = z.record(z.string(), sha256Schema);
 
 const runFolderSchema = z.object({
-  id: z.string().describe("Name of the run's folder, next to the campaign's."),
+  id: z.string().describe("Name of the run's folder, which is next to the campaign's folder."),
   files: filesSchema.describe('SHA-256 of each file except the report.'),
   report: sha256Schema
     .optional()
-    .describe('SHA-256 of the report. `assay report` may replace it by another of the same run.'),
+    .describe('SHA-256 of the report. `assay report` may generate a new report of the same run.'),
 });
 
 /** `results/certificate.schema.json` is generated from this schema with `npm run docs`. */
@@ -30,7 +30,7 @@ export const certificateSchema = z
     system: z.string(),
     verdict: verdictSchema,
     statement: z.string().describe('What was found, in how many runs and operations.'),
-    meaning: z.string().describe('What this verdict does not say.'),
+    meaning: z.string().describe('The limits of this verdict.'),
     caveats: z
       .array(z.string())
       .optional()
@@ -39,7 +39,7 @@ export const certificateSchema = z
       ),
     campaign: z.string().describe("Name of the campaign's folder."),
     command: z.string().describe('The command that repeats the campaign, with all options and the seed.'),
-    startedAt: z.string().describe('Time of the start, in ISO 8601.'),
+    startedAt: z.string().describe('When the campaign started, in ISO 8601.'),
     versions: z
       .record(z.string(), z.array(z.string()))
       .describe(
@@ -47,7 +47,7 @@ export const certificateSchema = z
       ),
     totals: z.object({
       runs: countSchema.describe(
-        'Every run that was made: those in `runs`, those in `replaced`, and short randomized runs that left no folder. Without `tally`, only those in `runs`.',
+        'Total number of runs. It includes `runs`, `replaced`, and short randomized runs that left no folder. If `tally` is absent, it includes only `runs`.',
       ),
       valid: countSchema.describe('Number of valid runs.'),
       invalid: countSchema.describe('Number of runs with a violation.'),
@@ -65,10 +65,10 @@ export const certificateSchema = z
           role: z
             .enum(['required', 'drawn', 'replaced'])
             .describe(
-              '`required`: the campaign is valid only if these runs are. `drawn`: randomized runs, which may be unknown unless Assay itself failed. `replaced`: each was repeated.',
+              '`required`: the campaign is valid only if these runs are valid. `drawn`: randomized runs, which may be inconclusive unless Assay itself failed. `replaced`: inconclusive runs that were repeated.',
             ),
           runs: countSchema,
-          reason: z.enum(REASONS).optional().describe('Why the runs are unknown.'),
+          reason: z.enum(REASONS).optional().describe('Why these runs have the verdict unknown.'),
           checker: z.string().optional().describe('The checker that reported this reason.'),
         }),
       )
@@ -92,14 +92,14 @@ export const certificateSchema = z
     faults: z
       .array(z.object({ kind: z.string(), injected: countSchema, confirmed: countSchema, acknowledged: countSchema }))
       .describe(
-        'For each kind, in the same runs as the operations: how many were injected, how many had a measured effect, and operations under them.',
+        'For each fault kind: the faults injected, the faults with a measured effect, and the operations during those faults. Covers the same runs as `totals.operations`.',
       ),
     coverage: z
       .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
       .optional()
       .describe("Actions, outcomes and states in the nodes' traces. Absent for a system without traces."),
     usersPlugins: usersPluginsSchema.describe(
-      "The systems, workloads and nemeses that took part and are not Assay's own.",
+      "The systems, workloads and nemeses that the campaign loaded from the user's plugins.",
     ),
     notTested: z.array(z.string()),
     runs: z
@@ -114,7 +114,7 @@ export const certificateSchema = z
             .describe('Whether the violation occurred again with the same seed. Absent if that was not tried.'),
           events: sha256Schema
             .optional()
-            .describe('SHA-256 of all events of a simulated run, which a replay gives again.'),
+            .describe('SHA-256 of all events of a simulated run. A replay produces the same hash.'),
         }),
       )
       .describe('The runs that have folders, except those in `replaced`.'),

@@ -146,7 +146,7 @@ class ResultFiles {
       uncovered.push(`${NO_HASH} ${enumerated(withoutHash)}. Anyone could have changed these files.`);
     if (reports.deleted > 0) {
       leftOut.push(
-        `${count(reports.deleted, 'report was', 'reports were')} deleted. \`assay report RUN\` writes one again.`,
+        `${count(reports.deleted, 'report was', 'reports were')} deleted. \`assay report RUN\` writes a report again.`,
       );
     }
     if (added.length > 0) {

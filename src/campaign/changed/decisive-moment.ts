@@ -157,7 +157,7 @@ function otherOperations({ step: { met }, event }: Struck, course: Course): stri
   const undone = lacking(met.done, (each) => isDone(each, timeUs));
   if (undone !== undefined) return `${when}, ${describeOperation(undone, course)} had not succeeded`;
   const idle = lacking(met.underWay, (each) => isUnderWay(each, timeUs));
-  if (idle !== undefined) return `${when}, ${describeOperation(idle, course)} was not under way`;
+  if (idle !== undefined) return `${when}, ${describeOperation(idle, course)} was not in progress`;
   const failed = lacking(met.later, ({ isOk }) => isOk);
   return failed === undefined ? undefined : `${describeOperation(failed, course)} did not succeed`;
 }

@@ -55,10 +55,10 @@ function whyUnjudged(record: RunRecord, { operations }: Course, failure: Failure
   const { error, cutOff, checks, counts, options } = record;
   if (error) return error.message;
   const other = firstFailureOf(record);
-  if (cutOff) return other ? `it ended at ${nameOf(other)}` : 'it was cut off';
+  if (cutOff) return other ? `the run ended at ${nameOf(other)}` : 'the run was cut off';
   const own = checks.find(({ checker }) => sameName(checker, failure.checker));
   if (own?.verdict === 'invalid')
-    return `it had ${nameOf(other ?? { rule: 'another violation', checker: own.checker })}`;
+    return `the run had ${nameOf(other ?? { rule: 'another violation', checker: own.checker })}`;
   if (own?.verdict === 'unknown') return `the check ${own.checker} could not decide`;
   if (operations.length > 0 && counts.ok === 0) return 'no operation succeeded';
   const doubt = doubtOf(record);

@@ -51,7 +51,11 @@ export async function requireTraitors(
   const { withTraitors, without = [] } = quarry;
   if (withTraitors === undefined) return;
   if (without.includes('byzantine'))
-    throw new AssayError('bad-argument', '--with-traitors contradicts --without byzantine', 'Leave out one of them.');
+    throw new AssayError(
+      'bad-argument',
+      '--with-traitors contradicts --without byzantine',
+      'Remove one of the two flags.',
+    );
   const { byzantine } = await find('backend', backend, catalogue.backends).abilities(system, ['byzantine']);
   const obstacle = obstacleToTraitors(byzantine, catalogue);
   if (obstacle) throw new AssayError('unsupported', `--with-traitors is not possible: ${obstacle}`);
@@ -63,7 +67,7 @@ export async function requireTraitors(
   throw new AssayError(
     'bad-argument',
     `--with-traitors ${withTraitors} leaves fewer than two of ${nodes} nodes honest, but a traitor and its twin each need an honest node to talk to`,
-    `Give --nodes ${withTraitors + 2} or more.`,
+    `Pass --nodes ${withTraitors + 2} or more.`,
   );
 }
 

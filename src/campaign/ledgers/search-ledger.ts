@@ -94,7 +94,7 @@ export class SearchLedger implements Ledger {
         folder.write(name, scheduleText({ ...options, schedule: options.schedule }));
         row.first.replay = replayFileCommand(folder.file(name));
       } catch (error) {
-        record.leftOut.push(`the schedule of an unknown run (${messageOf(error)})`);
+        record.leftOut.push(`saving the schedule of an inconclusive run (${messageOf(error)})`);
       }
     }
     if (search === undefined) return;

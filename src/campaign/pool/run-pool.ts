@@ -220,7 +220,7 @@ export class RunPool implements Pool {
       throw new AssayError(
         'harness',
         kill.signal.reason ?? `the thread of a run died: ${ofPlugin ? withPluginStack(ofPlugin) : messageOf(error)}`,
-        `The other runs are kept, and --resume continues with them${withoutThreads}. The run was: ${replayCommand(job.request.options)}`,
+        `The other runs are kept, and --resume continues the campaign${withoutThreads}. To repeat this run: ${replayCommand(job.request.options)}`,
       );
     } finally {
       started?.();

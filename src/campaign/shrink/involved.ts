@@ -41,12 +41,12 @@ export const fewerEpisodes: Simplification<ScheduledRun> = {
 };
 
 export const involvedKeys: Simplification<ScheduledRun> = {
-  name: 'only the keys of the violation',
+  name: 'only the keys involved in the violation',
   candidates: (failing) => [onInvolvedKeys(failing.options, failing) ?? []].flat(),
 };
 
 export const involvedClients: Simplification<ScheduledRun> = {
-  name: 'only the clients of the violation',
+  name: 'only the clients involved in the violation',
   candidates({ options, involved }) {
     const concurrency = Math.max(2, involved?.clients ?? options.concurrency);
     return concurrency < options.concurrency ? [{ ...options, concurrency }] : [];

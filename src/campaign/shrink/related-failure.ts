@@ -12,5 +12,5 @@ export function relatedFailure({ rule, checker }: Failure): Failure | undefined 
 /** Tells the user that a run was shrunk to the related failure. */
 export function describeRelated(wanted: Failure, shown: Failure): string {
   const difference = 'The two violations differ only in whether a later operation sees the write.';
-  return `Shrinking gave up on ${wanted.rule}, because the short runs show ${shown.rule}. ${difference}`;
+  return `Shrinking gave up on ${wanted.rule}, because the short runs show ${shown.rule} instead. ${difference}`;
 }

@@ -50,7 +50,7 @@ export class ShortRuns {
       (await this.tried('no fault at all', episodes.faultless())) ??
       (await this.aimed()) ??
       (await this.hunted(alone)) ??
-      (await this.played('the episodes of the violation', episodes.involved())) ??
+      (await this.played('the episodes involved in the violation', episodes.involved())) ??
       (await this.played('the last episodes', episodes.lastOnes(2))) ??
       (await this.hunted(episodes.lastOnes(2))) ??
       (await this.played('the last episodes', episodes.lastOnes(NEAR))) ??

@@ -86,7 +86,7 @@ export async function shrinkGuests(
     const tries = new Tries(backend, found.failure, OF_SERVERS, environment);
     const patient = { ...hasty.options, recoveryMs };
     const confirmed = await tries.firstFailing([patient], { each: 1 });
-    if (confirmed) return tries.keep('the whole time for recovery', confirmed);
+    if (confirmed) return tries.keep('the full recovery time', confirmed);
     if (!tries.mayContinue()) return { ...hasty, options: patient };
   }
   return await search(found, environment);

@@ -264,7 +264,7 @@ export function whyGivenUp(
   }
   if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;
-  return `Shrinking stopped early at ${left}: ${why === 'budget' ? 'its budget ended' : 'the smaller runs did not fail'}.`;
+  return `Shrinking stopped early at ${left}: ${why === 'budget' ? 'its time budget ran out' : 'the smaller runs did not fail'}.`;
 }
 
 /** Returns the command that repeats a run without a folder. If the run has a schedule, writes that to the file. */

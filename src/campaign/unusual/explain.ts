@@ -49,7 +49,7 @@ export async function explainFailures(
       if (unusual) owner.unusual = unusual;
       else delete owner.unusual;
     } catch (error) {
-      record.leftOut.push(`what is unusual in ${nameOf(failure)} (${messageOf(error)})`);
+      record.leftOut.push(`how runs with ${nameOf(failure)} differ from valid runs (${messageOf(error)})`);
     }
   }
 }

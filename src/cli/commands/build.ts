@@ -20,9 +20,9 @@ export function addBuild(program: Command, session: Session): void {
     .command('go')
     .description('compile a Go program to WebAssembly, so that it runs in the simulator and uses simulated TCP')
     .argument('<folder>', 'the folder of the main package, such as ./cmd/server')
-    .argument('[flags...]', 'after --: more flags of `go build`, such as -tags sim')
+    .argument('[flags...]', 'extra flags for `go build`, such as -tags sim; put them after --')
     .option('-o, --out <file>', "the WebAssembly file to write (default: the folder's name plus .wasm)")
-    .option('--json', 'print the written file as JSON')
+    .option('--json', 'print the path of the written file as JSON')
     .action(async (path: string, flags: string[], options: { readonly out?: string }) => {
       const folder = resolve(session.folder, path);
       const out = resolve(session.folder, options.out ?? `${basename(folder)}.wasm`);
@@ -35,7 +35,7 @@ export function addBuild(program: Command, session: Session): void {
       );
       const written = relative(session.folder, out);
       session.print(
-        `Wrote ${written} (${(statSync(out).size / 1e6).toFixed(1)} MB). Name it as your adapter's \`program\`.`,
+        `Wrote ${written} (${(statSync(out).size / 1e6).toFixed(1)} MB). Set your adapter's \`program\` to this file.`,
       );
       session.printJson({ written: [written] });
     });
@@ -69,6 +69,6 @@ function requireModuleName(out: string): void {
   throw new AssayError(
     'bad-argument',
     `--out must name a file that ends in .wasm, not ${out}`,
-    'The simulator recognizes a module by that extension.',
+    'The simulator recognizes a WebAssembly module by that extension.',
   );
 }

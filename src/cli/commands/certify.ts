@@ -68,11 +68,11 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(choiceFlag('profile', 'how much evidence the certificate needs', PROFILES).default('quick'))
     .option(
       '--backend <names>',
-      'sim, docker, process, or several: sim,docker (default: the backends available here; to simulate an image or a Maelstrom node, pass sim)',
+      'where the clusters run: sim, docker, process, or a list such as sim,docker (default: the backends available here; to simulate an image or a Maelstrom node, pass sim)',
     )
     .option(
       '--plugins <names>',
-      'which of your own workloads and nemeses to include: a,b, none or all (default: all)',
+      'which of your own workloads and nemeses to include: names separated by commas, none or all (default: all)',
       (text) => text.split(',').map((name) => name.trim()),
     )
     .addOption(
@@ -90,7 +90,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(calibrationFlag())
     .addOption(startTimeoutFlag('derived from the measured start time'))
     .addOption(nodeClientsFlag('6 in Docker'));
-  addCampaignFlags(command, 'campaign', '; the report names the runs left out')
+  addCampaignFlags(command, 'campaign', '. The report lists the runs that were skipped')
     .addOption(knownFlag())
     .addOption(bugsFlag())
     .addOption(signKeyFlag())

@@ -38,7 +38,7 @@ export function addCheck(program: Command, session: Session): void {
     .command('check <history...>')
     .addOption(modelFlag())
     .addOption(
-      new Option('--initial <value>', 'initial value of the objects: JSON or a plain word').argParser(initialValue),
+      new Option('--initial <value>', 'initial value of each key, as JSON or a plain word').argParser(initialValue),
     )
     .addOption(durationFlag('timeout', 'time limit for each checker', RUN_DEFAULTS.checkBudgetMs))
     .addOption(
@@ -51,7 +51,7 @@ export function addCheck(program: Command, session: Session): void {
     .addOption(
       choiceFlag(
         'failed-cas',
-        "why compare-and-sets fail in another tool's history. mismatch: the object had another value; nothing: for any reason (default: depends on the format)",
+        "what a failed compare-and-set proves in another tool's history. mismatch: the key had a different value; nothing: the operation may have failed for any reason (default: depends on the format)",
         ['mismatch', 'nothing'],
       ),
     )

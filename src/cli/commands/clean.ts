@@ -64,7 +64,7 @@ async function cleanEngine(session: Session): Promise<void> {
   const { removed, foreign } = leftovers;
   for (const [run, { host, pid }] of foreign) {
     session.note(
-      `Not removed: ${run}. It was started on ${host}, where process ${pid} may still be using it. If not, remove it: ` +
+      `Not removed: ${run}. It was started on ${host}, where process ${pid} may still be using it. If that process has ended, run: ` +
         `docker rm -f $(docker ps -aq --filter label=${LABEL.run}=${run}) && docker network rm ${run} && ` +
         `docker volume ls -q --filter label=${LABEL.run}=${run} | xargs -r docker volume rm`,
     );

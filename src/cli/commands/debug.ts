@@ -50,7 +50,7 @@ export function addDebug(program: Command, session: Session): void {
     .addOption(
       integerFlag('nth', 'with --at function: or --at log:, stop at the nth match (default: 1)', { min: 1, max: 1e9 }),
     )
-    .option('--pcap <file>', 'write the network traffic so far, for Wireshark')
+    .option('--pcap <file>', 'write the network traffic up to the stop into this file, for Wireshark')
     .option('--stacks', "print the stacks of the program's threads and goroutines (the default)")
     .option('--all-stacks', 'print all stacks in full, including the frames of the runtime')
     .option('--core [folder]', "write a core dump of each node's program, for gdb or Delve (default folder: .)")
@@ -60,7 +60,7 @@ export function addDebug(program: Command, session: Session): void {
     )
     .option(
       '--gdb <node>',
-      'start gdb on this node, or on one of its programs with NODE:NAME; its arguments follow --',
+      'attach gdb to this node, or to one program on the node with NODE:NAME; put arguments for gdb after --',
       machineName,
     )
     .option('--inspect', "wait for Chrome or an editor to attach to Node's inspector, for nodes in TypeScript")
@@ -136,14 +136,20 @@ function refuseConflicts({ exec, gdb, inspect, port }: DebugFlags, [word]: reado
     throw new AssayError('bad-argument', message, wayOut);
   };
   if (gdb !== undefined && exec !== undefined)
-    refuse('--exec cannot be combined with --gdb, because --exec ends the replay', 'Pass one of them.');
+    refuse('--exec cannot be combined with --gdb, because --exec ends the replay', 'Pass only one of these flags.');
   if (inspect && (gdb ?? exec) !== undefined)
-    refuse('--inspect is for nodes in TypeScript, and --gdb and --exec are for Linux programs', 'Pass one of them.');
+    refuse(
+      '--inspect is for nodes in TypeScript, and --gdb and --exec are for Linux programs',
+      'Pass only one of these flags.',
+    );
   if (port !== undefined && gdb === undefined && !inspect)
     refuse('--port needs --gdb or --inspect', 'Add --gdb NODE or --inspect.');
   if (word === undefined) return;
   if (port !== undefined && !inspect)
-    refuse(`with --port, Assay does not start gdb, so it cannot pass "${word}" to gdb`, 'Leave out one of them.');
+    refuse(
+      `with --port, Assay does not start gdb, so it cannot pass "${word}" to gdb`,
+      'Remove --port or the gdb arguments.',
+    );
   if (exec === undefined && gdb === undefined) {
     const wayOut = 'Quote a value that contains spaces. To run a command, put it after --exec NODE.';
     refuse(`debug takes one run, but "${word}" follows it`, wayOut);

@@ -36,7 +36,9 @@ function renderInventory({ backends, systems, workloads, nemeses, scheduleOption
   for (const workload of workloads) {
     lines.push(heading(workload));
     lines.push(...optionLines(workload.options, formatOption));
-    lines.push(`    for ${workload.systems.join(', ') || 'no system: none offers all its operations'}`);
+    lines.push(
+      `    for ${workload.systems.join(', ') || 'no system: none offers all the operations that this workload needs'}`,
+    );
   }
   for (const { name, ownWorkloads = [] } of systems) {
     if (ownWorkloads.length > 0) lines.push('', pc.bold(`Workloads of ${name}`));

@@ -17,7 +17,7 @@ import { portFlag, serveCommand } from './serve.js';
 /** Maelstrom's other commands, and what to do instead. */
 const INSTEAD: Readonly<Record<string, string>> = {
   analyze: "`assay check` checks a stored run again, including Maelstrom's runs: assay check store/latest",
-  demo: '`assay new node NAME` writes a node to try.',
+  demo: '`assay new node NAME` writes an example node.',
   doc: '`assay list` shows the workloads.',
 };
 

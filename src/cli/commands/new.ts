@@ -30,6 +30,8 @@ interface Template {
   test(name: string, surroundings: Surroundings): string;
   /** A file that the source needs. */
   beside?(name: string): NewFile;
+  /** Where `assay doctor` should check a system. By default, the system decides. */
+  readonly backend?: string;
   /** The arguments of `assay` that run it. */
   tryIt(name: string, extension: string): string;
 }
@@ -97,17 +99,17 @@ export function addNew(program: Command, session: Session): void {
   program
     .command('new')
     .addArgument(new Argument('<kind>', 'workload, nemesis, system, spec, node or client').argParser(parseKind))
-    .addArgument(new Argument('<name>', 'such as transfers or flaky-leader'))
+    .addArgument(new Argument('<name>', 'a name of your choice, such as transfers or flaky-leader'))
     .addOption(choiceFlag('kind', "what a system's nodes run (default: a server in a container)", SYSTEM_KINDS))
     .addOption(choiceFlag('language', 'the language of a node or a client, by default Python', ALL_LANGUAGES))
     .option(
       '--compose <files>',
       "write a system's adapter from compose files (separated by commas), or from the folder that contains them",
     )
-    .option('--services <names>', 'the services of --compose that are the nodes, separated by commas')
+    .option('--services <names>', 'with --compose: which services are the cluster nodes, separated by commas')
     .option('--bin <program>', 'write an adapter that runs this program in the simulator')
     .option('--byzantine', 'write the adapter of a system that tolerates traitors')
-    .option('--json', 'print the written files as JSON')
+    .option('--json', 'print the paths of the written files as JSON')
     .action(async (kind: Kind | Program, name: string, flags: NewFlags) => {
       requireName(isProgram(kind) ? kind : 'plugin', name);
       requireSystemFlags(kind, flags);
@@ -129,7 +131,11 @@ function requireSystemFlags(kind: string, flags: NewFlags): void {
   const [flag, second] = (['kind', 'compose', 'bin'] as const).filter((each) => flags[each] !== undefined);
   const ofSystem = flag ?? (flags.byzantine ? 'byzantine' : undefined);
   if (ofSystem !== undefined && kind !== 'system') {
-    throw new AssayError('bad-argument', `a ${kind} has no --${ofSystem}`, 'Only `assay new system NAME` takes it.');
+    throw new AssayError(
+      'bad-argument',
+      `a ${kind} has no --${ofSystem}`,
+      'Only `assay new system NAME` takes this flag.',
+    );
   }
   if (flags.byzantine && flags.kind === 'protocol') {
     const wayOut = '--byzantine needs a program or an image. Leave out --kind, or name your replica with --bin.';
@@ -139,7 +145,7 @@ function requireSystemFlags(kind: string, flags: NewFlags): void {
     throw new AssayError('bad-argument', `--${flag} and --${second} cannot be given together`, 'Choose one.');
   }
   if (flags.services !== undefined && flags.compose === undefined) {
-    throw new AssayError('bad-argument', '--services names the services of a compose file', 'Add --compose FILE.');
+    throw new AssayError('bad-argument', '--services works only with a compose file', 'Add --compose FILE.');
   }
 }
 
@@ -166,6 +172,7 @@ async function newServer(name: string, flags: NewFlags, session: Session): Promi
   const template: Template = {
     folder: 'systems',
     source: () => source,
+    backend,
     test: (_, surroundings) => systemTestSource(name, surroundings, backend, faults),
     tryIt: () => `run ${name} --backend ${backend} --nemesis ${faults.flag}`,
   };
@@ -180,7 +187,7 @@ function newPlugin(
   session: Session,
   more?: { remarks: readonly string[]; told: object },
 ): void {
-  const { folder, source, test, beside, tryIt: command } = template;
+  const { folder, source, test, beside, backend, tryIt: command } = template;
   const surroundings = surroundingsOf(session.folder);
   const { runner, extension } = surroundings;
   // A system and its specification often share a name, so their tests need different ones.
@@ -197,6 +204,8 @@ function newPlugin(
     session.note(`In this folder, your ${kind} "${name}" replaces the built-in one with the same name.`);
   }
   for (const remark of more?.remarks ?? []) session.print(remark);
+  if (kind === 'system')
+    session.print(`First, check the adapter: npx --no assay doctor ${name}${backend ? ` --backend ${backend}` : ''}`);
   session.print(`Try it:  ${tryIt}\nTest it: ${testIt}`);
   session.printJson({ written, tryIt, testIt, ...more?.told });
 }
@@ -224,14 +233,18 @@ function newClient(name: string, language: string, session: Session): void {
 
 function requireFreeFolder(kind: Program, name: string): void {
   if (![...PLUGIN_KINDS, 'results'].includes(name)) return;
-  const message = `a ${kind} cannot be called "${name}": Assay reads the folder of that name itself`;
+  const message = `a ${kind} cannot be called "${name}": Assay reserves the folder of that name`;
   throw new AssayError('bad-argument', message, `Choose another name, such as my-${kind === 'node' ? 'raft' : kind}.`);
 }
 
 function languageOf<Language extends string>(kind: Program, given: string, known: readonly Language[]): Language {
   const language = known.find((each) => each === given);
   if (language !== undefined) return language;
-  throw new AssayError('bad-argument', `there is no ${kind} in ${given}`, `Choose one of ${known.join(', ')}.`);
+  throw new AssayError(
+    'bad-argument',
+    `there is no ${kind} template for the language ${given}`,
+    `Choose one of ${known.join(', ')}.`,
+  );
 }
 
 function isProgram(kind: string): kind is Program {

@@ -111,7 +111,7 @@ async function earlierPlan(
   throw new AssayError(
     'bad-argument',
     `${record.id} repeats ${proof.failed}, not ${failure.id}`,
-    'Leave that name out.',
+    'With --resume, leave out the argument that names the failure.',
   );
 }
 
@@ -143,7 +143,8 @@ function failureRateFlag(): Option {
   ).argParser((text) => {
     const [, number, sign] = /^(\d+(?:\.\d+)?|\.\d+) ?(%?)$/.exec(text) ?? [];
     const share = Number(number) / (sign === '%' ? 100 : 1);
-    if (!(share >= 0.0001 && share < 1)) throw badValue('failure-rate', text, 'Pass a share from 0.01% to below 100%.');
+    if (!(share >= 0.0001 && share < 1))
+      throw badValue('failure-rate', text, 'Pass a rate of at least 0.01% and less than 100%.');
     return share;
   });
 }

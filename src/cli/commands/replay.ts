@@ -49,7 +49,7 @@ export function addReplay(program: Command, session: Session): void {
     )
     .option(
       '--backend <name>',
-      "inject a simulated failure's faults in this backend, such as docker, and count how often the failure recurs",
+      'replay the faults of a failed simulated run in this backend, such as docker, and count how often the failure recurs',
     )
     .addOption(
       new Option(
@@ -75,11 +75,11 @@ export function addReplay(program: Command, session: Session): void {
           if (flags[flag])
             session.noteUnused(
               `--${flag}`,
-              'Assay chooses the number of attempts for each schedule, and uses its original backend',
+              'Assay chooses the number of attempts for each schedule, and replays each schedule in its original backend',
             );
         return await (flags.bisect ? replayForBisect : replayFolder)(run, store, session, command);
       }
-      if (flags.known) session.noteUnused('--known', 'it applies to a folder of bugs');
+      if (flags.known) session.noteUnused('--known', 'this flag applies only when you replay a folder of bugs');
       const loaded = await loadReplay(run, store, session, command);
       const failure =
         loaded.options.schedule?.shows ?? (loaded.kind === 'run' ? firstFailureOf(loaded.earlier) : undefined);
@@ -180,7 +180,7 @@ function failureToMove(
     throw new AssayError(
       'bad-argument',
       `--backend replays a simulated failure in another backend, but this run was in ${options.backend}`,
-      `To look for it in the simulator: assay hunt ${systemWords(options)} --backend sim.`,
+      `To look for the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`,
     );
   }
   if (failure) return failure;

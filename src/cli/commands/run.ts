@@ -61,14 +61,18 @@ export function addRun(program: Command, session: Session): void {
     .addOption(nodesFlag())
     .addOption(startTimeoutFlag('30s'))
     .optionsGroup('Clients:')
-    .option('--workload <name>', 'what clients do; with options: register:keys=3,reads=0.8', RUN_DEFAULTS.workload);
+    .option(
+      '--workload <name>',
+      'what the clients do; options follow a colon, as in register:keys=3,reads=0.8',
+      RUN_DEFAULTS.workload,
+    );
   for (const flag of loadFlags()) command.addOption(flag);
   command
     .addOption(nodeClientsFlag('0'))
     .optionsGroup('Faults:')
     .option(
       '--nemesis <names>',
-      'faults to inject, or none; with options: partition:shape=bridge,interval=5s,kill',
+      'faults to inject, separated by commas, or none; options follow a colon, as in partition:shape=bridge,interval=5s,kill',
       RUN_DEFAULTS.nemeses,
     )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
@@ -76,11 +80,14 @@ export function addRun(program: Command, session: Session): void {
     .addOption(
       choiceFlag(
         'heal',
-        'how faults are healed (majority-first heals a majority first, and checks that it makes progress alone)',
+        'how faults are healed (majority-first heals a majority first, and checks that this majority makes progress alone)',
         HEALS,
       ),
     )
-    .option('--audit', 'check for data loss: after each episode of faults, read its keys from every node')
+    .option(
+      '--audit',
+      'check for data loss: after each episode (a period of faults), read the keys used in that episode from every node',
+    )
     .option('--restart-crashed', 'start a node again if it crashes under load')
     .addOption(
       integerFlag('most-faulty', 'maximum number of nodes that crash or are traitors in the whole run', {

@@ -24,14 +24,18 @@ export function addServe(program: Command, session: Session): void {
 }
 
 export function portFlag(): Option {
-  return integerFlag('port', 'port; 0 chooses a free one', { min: 0, max: 65_535 });
+  return integerFlag('port', 'port to listen on; 0 chooses a free port', { min: 0, max: 65_535 });
 }
 
 export function serveCommand(parent: Command, session: Session, port: Option): Command {
   return parent
     .command('serve')
     .addOption(port)
-    .option('--allow-host <name...>', "also answer requests for this host name, such as a proxy's", addHost)
+    .option(
+      '--allow-host <name...>',
+      "also answer requests for this host name, such as your reverse proxy's name",
+      addHost,
+    )
     .option('--static', `write the list of runs to ${LIST_FILE} in the results folder, instead of starting a server`)
     .addOption(resultsFlag())
     .action(async ({ port, results, allowHost = [], static: isStatic }: ServeFlags) => {
@@ -55,5 +59,5 @@ async function writeList(results: string, session: Session): Promise<void> {
 
 function addHost(text: string, earlier: readonly string[] = []): readonly string[] {
   if (/^([\w.-]+|\[[\da-f:]+\])(:\d+)?$/i.test(text)) return [...earlier, text];
-  throw badValue('allow-host', text, 'Pass the name alone, such as results.example.com.');
+  throw badValue('allow-host', text, 'Pass only the host name, such as results.example.com.');
 }

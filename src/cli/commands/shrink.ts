@@ -187,7 +187,8 @@ export function addShrink(program: Command, session: Session): void {
       if (smallest && gaveUp) session.print(gaveUp);
       if (unshrunk)
         session.print(`${divergence ?? gaveUp} The verdict of ${folder.id} is unchanged.\nIts schedule: ${unshrunk}`);
-      if (smallest && end.best && !hasLess(end.best, found)) session.print('Nothing before the violation was removed.');
+      if (smallest && end.best && !hasLess(end.best, found))
+        session.print('Shrinking removed nothing before the violation.');
       if (smallest && end.why && shrunk)
         session.print(`Shrink further: npx --no assay shrink ${runWord(store.path, smallest.id)}`);
       const isCounted = waits && cameBack.runs > 0;

@@ -16,7 +16,7 @@ export async function checkTla(file: string, command: Command, session: Session)
   const given = foreign.find((name) => command.getOptionValue(name) !== undefined);
   if (given !== undefined) {
     const wayOut = 'Set constants with --const NAME=VALUE, and put all other settings in the .cfg file.';
-    throw new AssayError('bad-argument', `--${given} is not for a specification in TLA+`, wayOut);
+    throw new AssayError('bad-argument', `--${given} does not apply to a specification in TLA+`, wayOut);
   }
   const options = optionsFor('tla', command);
   const { checkTlaModel } = await import('../../conformance/tla/check-model.js');

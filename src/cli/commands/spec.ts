@@ -73,7 +73,9 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
     .option('--symmetry', 'treat two states as the same if they differ only in node names')
     .addOption(integerFlag('workers', 'number of threads', { min: 1, max: 64 }).default(1))
     .addOption(durationFlag('timeout', 'time limit (default: none)', 60_000).default(undefined))
-    .addOption(integerFlag('max-states', 'largest number of distinct states (default: no limit)', { min: 1, max: 1e9 }))
+    .addOption(
+      integerFlag('max-states', 'stop after this many distinct states (default: no limit)', { min: 1, max: 1e9 }),
+    )
     .option('--json', 'print the verdict and all details as JSON');
   addTlaModelFlags(command);
   const explore = withModel(async (model, flags: CheckFlags) => {
@@ -143,7 +145,12 @@ function addSimulate(spec: Command, session: Session): void {
   command
     .addOption(integerFlag('walks', 'number of walks', { min: 1, max: 1e9 }).default(1000))
     .addOption(integerFlag('steps', 'maximum number of steps in a walk', { min: 1, max: 10_000 }).default(100))
-    .addOption(integerFlag('seed', 'the same seed repeats the same walks (default: random)', { min: 0, max: MAX_SEED }))
+    .addOption(
+      integerFlag('seed', 'random seed; the same seed repeats the same walks (default: random)', {
+        min: 0,
+        max: MAX_SEED,
+      }),
+    )
     .addOption(durationFlag('timeout', 'time limit (default: none)', 60_000).default(undefined))
     .option('--json', 'print the verdict and all details as JSON')
     .action(

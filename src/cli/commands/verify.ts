@@ -123,7 +123,7 @@ function certificateFile(name: string, store: ResultsStore, session: Session): s
     throw new AssayError(
       'not-found',
       `${folder.id} has no certificate: it is ${named.what}`,
-      `${named.where} Only \`assay certify\` issues certificates, and \`assay merge\` for its shards.`,
+      `${named.where} Only \`assay certify\` issues certificates (or \`assay merge\`, if the certification ran in shards).`,
     );
   }
   if (named && named.folder.path !== folder.path) session.note(`The newest certification is ${folder.id}.`);

@@ -11,7 +11,7 @@ const EXAMPLE = 'start=40s,restart=20s,election=5s,answer=30ms,rate=800';
 
 /** `--calibration`: a server's timings and rate, given by the user so that the campaign need not measure them. */
 export function calibrationFlag(): Option {
-  const description = `use these timings instead of measuring the cluster; any of ${EXAMPLE} (default: measured)`;
+  const description = `use these timings instead of measuring the cluster; set some or all, as in ${EXAMPLE} (default: measured)`;
   return new Option('--calibration <figures>', description).argParser(parseCalibration);
 }
 

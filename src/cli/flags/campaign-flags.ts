@@ -32,7 +32,7 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
     .addOption(
       durationFlag(
         'budget',
-        `time limit for the command; a Docker run that has begun may exceed it, and so may shrinking new bugs with --bugs${ofBudget}`,
+        `time limit for the command. Finishing a Docker run, or shrinking new bugs with --bugs, may take extra time${ofBudget}`,
       ),
     )
     .option('--fail-fast', 'start no further run after the first violation')
@@ -60,7 +60,7 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
 export function workloadFlag(): Option {
   return new Option(
     '--workload <name>',
-    'the workload of all runs, with options: register:keys=3 (default: all that the system can run; lin-kv for a Maelstrom node)',
+    'use this workload in every run, such as register:keys=3 (default: all workloads that the system can run; lin-kv for a Maelstrom node)',
   ).argParser((text) => parsePluginSpec('workload', text));
 }
 

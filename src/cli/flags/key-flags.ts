@@ -12,10 +12,10 @@ export function signKeyFlag(): Option {
 /** Tells the user if the key was not used. Only a finished campaign that is not a shard gets a certificate. */
 export function noteUnusedKey(key: KeyObject | undefined, { record }: Campaign, session: Session): void {
   if (key === undefined) return;
-  if (!record.plan) session.noteUnused('--sign-key', 'only a certification has a certificate');
+  if (!record.plan) session.noteUnused('--sign-key', 'only a certification has a certificate to sign');
   else if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; pass the key to `assay merge`');
   else if (!record.finished)
-    session.noteUnused('--sign-key', 'an unfinished campaign has no certificate; pass the key to --resume');
+    session.noteUnused('--sign-key', 'an unfinished campaign has no certificate; pass the key again with --resume');
 }
 
 export function publicKeyFlag(): Option {

@@ -19,7 +19,7 @@ const GROUPS = {
   both: {
     heading: 'With --spec FILE.qnt or FILE.tla (format of events: `assay docs quint`, `assay docs tla`):',
     languages: ['quint', 'tla'],
-    needs: 'a Quint specification, or one in TLA+',
+    needs: 'a Quint specification or a TLA+ specification',
   },
   quint: { heading: 'With --spec FILE.qnt:', languages: ['quint'], needs: 'a Quint specification' },
   tla: { heading: 'With FILE.tla:', languages: ['tla'], needs: 'a specification in TLA+' },
@@ -35,11 +35,11 @@ export function addTraceFlags(command: Command): void {
   const maxStates = 'maximum number of candidate states to track at each step of the trace (default: 10000)';
   add(command, 'both', [...modelFlags(), integerFlag('max-states', maxStates, { min: 1, max: 1e7 })]);
   add(command, 'quint', [
-    new Option('--main <module>', "main module (default: the only one, or the one with the file's name)"),
+    new Option('--main <module>', "main module (default: the file's only module, or the module named after the file)"),
   ]);
   add(command, 'tla', [
     configFlag(),
-    namesFlag('unrecorded', 'actions that may happen between events, separated by commas'),
+    namesFlag('unrecorded', 'actions that may happen without appearing in the trace, separated by commas'),
     integerFlag('max-unrecorded', 'maximum number of unrecorded actions before each event (default: 1)', {
       min: 1,
       max: 1000,
@@ -63,7 +63,11 @@ export function optionsFor(language: Language | undefined, command: Command): Op
     const group = Object.values(GROUPS).find(({ heading }) => heading === flag.helpGroupHeading);
     if (group === undefined || command.getOptionValue(flag.attributeName()) === undefined) continue;
     if (group.languages.some((each) => each === language)) continue;
-    throw new AssayError('bad-argument', `${flag.long} needs ${group.needs}`, 'Name such a file, or remove the flag.');
+    throw new AssayError(
+      'bad-argument',
+      `${flag.long} needs ${group.needs}`,
+      'Name a specification in that language, or remove the flag.',
+    );
   }
   const { invariant: invariants, const: constants, timeout: timeoutMs, ...others } = command.opts<Flags>();
   if (others.maxUnrecorded !== undefined && others.unrecorded === undefined) {
@@ -84,7 +88,7 @@ function modelFlags(): Option[] {
     ),
     new Option(
       '--const <name=value>',
-      "value of a constant, in the specification's language: N=3; may be repeated",
+      "value of a constant, in the specification's language, such as N=3; may be repeated",
     ).argParser(constant),
     new Option('--init <action>', 'the initial action (default: init in Quint; from the .cfg file or Init in TLA+)'),
     new Option('--step <action>', 'the next-state action (default in TLA+: from the .cfg file, or Next)'),
@@ -105,7 +109,11 @@ function namesFlag(flag: string, description: string): Option {
 function constant(text: string, earlier: Flags['const']): Flags['const'] {
   const [, name, expression] = /^\s*(\w+)\s*=(.+)$/s.exec(text) ?? [];
   if (name === undefined || expression === undefined) {
-    throw new AssayError('bad-argument', `--const ${text} is not a name with a value`, 'Write it like --const N=3.');
+    throw new AssayError(
+      'bad-argument',
+      `--const ${text} does not have the form NAME=VALUE`,
+      'Write it like --const N=3.',
+    );
   }
   return { ...earlier, [name]: expression };
 }

@@ -31,14 +31,14 @@ export function loadFlags(): Option[] {
 export function recoveryFlag(): Option {
   return durationFlag(
     'recovery',
-    'time within which the cluster must serve clients again after the last fault',
+    'how soon the cluster must serve clients again after the last fault',
     RUN_DEFAULTS.recoveryMs,
   );
 }
 
 /** @param usual the default, in words */
 export function startTimeoutFlag(usual: string): Option {
-  return durationFlag('start-timeout', `time in which servers must start or restart (default: ${usual})`);
+  return durationFlag('start-timeout', `how long a server may take to start or restart (default: ${usual})`);
 }
 
 export function nodeClientsFlag(usual: string): Option {
@@ -53,7 +53,10 @@ export function checkBudgetFlag(): Option {
 const MAX_SEED = 2 ** 32 - 1;
 
 export function seedFlag(): Option {
-  return integerFlag('seed', 'the same seed repeats the same choices (default: random)', { min: 0, max: MAX_SEED });
+  return integerFlag('seed', 'random seed; the same seed repeats the same choices (default: random)', {
+    min: 0,
+    max: MAX_SEED,
+  });
 }
 
 /** Draws a seed of at most nine digits, so that a person can read it out. */

@@ -53,8 +53,8 @@ export function parsePluginSpec(flag: string, text: string): PluginSpec {
     throw badSpec(
       flag,
       text,
-      'it takes one name',
-      `Pass --${flag} ${only.name}, or an option as ${second.name}=VALUE.`,
+      'this flag takes one name',
+      `Pass --${flag} ${only.name}. If ${second.name} is an option, write ${second.name}=VALUE.`,
     );
   }
   return only;

@@ -46,7 +46,7 @@ export function addSearchFlags(
 ): Command {
   command
     .optionsGroup('Runs:')
-    .addOption(integerFlag('runs', `number of runs after which the ${noun} ends`, { min: 1, max: 1_000_000_000 }))
+    .addOption(integerFlag('runs', `end the ${noun} after this many runs`, { min: 1, max: 1_000_000_000 }))
     .addOption(integerFlag('nodes', `number of nodes (default: ${defaultNodes})`, { min: 1, max: 99 }));
   for (const flag of own) command.addOption(flag);
   return addCampaignFlags(command, noun, ` (default: ${DEFAULT_BUDGET_MS / 60_000}m)`).addOption(knownFlag());

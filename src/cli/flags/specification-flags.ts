@@ -50,15 +50,20 @@ export function modelFlags(): Option[] {
   return [
     number('nodes', 'number of nodes', 1, MOST_NODES),
     number('log', 'number of different values that clients submit', 0, 16),
-    number('terms', 'highest term; the first is 1', 1, 16),
+    number('terms', 'highest term to explore; terms start at 1', 1, 16),
     number('restarts', 'total number of restarts', 0, 16),
     new Option(
       '--features <names>',
       `${whose('features')}optional features to model, separated by commas: ${featureNames().join(', ')}`,
     ).argParser((text) => [...new Set(text.split(',').map((name) => name.trim()))]),
-    number('reads', 'number of reads, for the features reads and leases (default: 1)', 0, 16),
-    number('retries', 'number of times that clients repeat a request, for the feature sessions (default: 1)', 0, 16),
-    number('ticks', 'highest value of the clocks, for the feature leases (default: 4)', 0, 64),
+    number('reads', 'number of reads, if --features includes reads or leases (default: 1)', 0, 16),
+    number(
+      'retries',
+      'number of times that clients repeat a request, if --features includes sessions (default: 1)',
+      0,
+      16,
+    ),
+    number('ticks', 'highest clock value, if --features includes leases (default: 4)', 0, 64),
     number(
       'members',
       `number of nodes in the initial configuration, for the features ${CHANGING.join(', ')} (default: all except one)`,
@@ -66,14 +71,14 @@ export function modelFlags(): Option[] {
       9,
     ),
     number('changes', `number of membership changes, for the same features as --members (default: 1)`, 0, 16),
-    number('views', 'highest view; the first is 0', 0, 16),
+    number('views', 'highest view to explore; views start at 0', 0, 16),
     new Option(
       '--traitors <nodes>',
       `${whose('traitors')}nodes that are traitors, separated by commas, or "none" (default: n1, the first primary)`,
     ).argParser(traitors),
     number('sequences', 'highest sequence number (default: the value of --log)', 0, 16),
     number('interval', 'number of sequence numbers between checkpoints (default: no checkpoints)', 1, 16),
-    number('window', 'distance between the watermarks (default: the value of --sequences)', 1, 32),
+    number('window', 'distance between the low and high watermarks (default: the value of --sequences)', 1, 32),
     new Option(
       '--bound <name=number>',
       'set a bound that your own specification declares, such as ballots=2; may be repeated',
@@ -196,7 +201,7 @@ function boundsGiven(name: string, protocol: Protocol, flags: ModelFlags): Parti
     if (!boundsOf(protocol).includes(bound)) {
       const known = boundsOf(protocol).map((each) => (all.has(each) ? `--${each}` : `--bound ${each}=N`));
       const message = `${name} has no option --${bound}`;
-      throw new AssayError('bad-argument', message, `Leave it out. ${name} has ${known.join(', ')}.`);
+      throw new AssayError('bad-argument', message, `Remove the flag. ${name} has ${known.join(', ')}.`);
     }
     const among = OF_FEATURES[bound];
     if (
@@ -216,7 +221,8 @@ function ownBoundsGiven(name: string, { defaults }: Protocol, flags: ModelFlags,
     if (file === undefined)
       throw badValue('bound', text, `Each bound of ${name} has its own flag: see \`assay spec check ${name} --help\`.`);
     mustBeKnown(name, 'bound', word, defaults);
-    if (typeof defaults[word as keyof Bounds] !== 'number') throw badValue('bound', text, `${word} is not a number.`);
+    if (typeof defaults[word as keyof Bounds] !== 'number')
+      throw badValue('bound', text, `${word} is not a numeric bound.`);
     if (word in flags && [...PROTOCOLS.values()].flatMap(boundsOf).includes(word as keyof Bounds))
       throw badValue('bound', text, `Pass either this bound or --${word}, but not both.`);
     if (word === 'nodes' && value > MOST_NODES) throw badValue('bound', text, `Pass at most ${MOST_NODES} nodes.`);

@@ -103,7 +103,7 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
     if (isOwn(written) && RESERVED.has(written) && !isExempt) {
       throw new AssayError(
         'plugin',
-        `system ${chosen?.name} has an option "${name}", which is a flag of \`assay ${command.name()}\` itself`,
+        `system ${chosen?.name} has an option "${name}", which conflicts with a flag of \`assay ${command.name()}\``,
         'Rename the option in the adapter.',
       );
     }

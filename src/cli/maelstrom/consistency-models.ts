@@ -21,7 +21,7 @@ export function isolationFor(models: string, session: Pick<Session, 'noteUnused'
   const levels = models.split(/[\s,]+/).flatMap((model) => {
     if (model === '') return [];
     const [weaker] = Object.entries(IMPLYING).find(([, names]) => names.split(/\s+/).includes(model)) ?? [];
-    if (weaker) session.noteUnused(`--consistency-models ${model}`, `Assay checks only the weaker ${weaker} for it`);
+    if (weaker) session.noteUnused(`--consistency-models ${model}`, `Assay checks only the weaker model ${weaker}`);
     return weaker ?? model;
   });
   return levels.join('+');

@@ -41,7 +41,8 @@ export function nodesOf(flags: TestFlags, session: Pick<Session, 'noteUnused'>):
 
 function problemOf(names: readonly string[]): string | undefined {
   if (names.length === 0 || names.length > MOST_NODES) return `must name 1 to ${MOST_NODES} nodes, not ${names.length}`;
-  if (names.length === 1 && /^\d+$/.test(names.join())) return `takes names: this would be one node called "${names}"`;
+  if (names.length === 1 && /^\d+$/.test(names.join()))
+    return `takes names, not a count: this would be one node called "${names}"`;
   const twice = names.find((name, index) => names.indexOf(name) < index);
   return twice && `names ${twice} twice`;
 }

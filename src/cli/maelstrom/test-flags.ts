@@ -101,7 +101,7 @@ export class TestCommand extends Command {
 function flagGroups(): Record<string, Option[]> {
   return {
     'Nodes:': [
-      new Option('--bin <file>', 'the program of a node').makeOptionMandatory(),
+      new Option('--bin <file>', 'the program that each node runs').makeOptionMandatory(),
       integerFlag('node-count', 'nodes n0, n1, … (default: five, n1 to n5)', { min: 1, max: MOST_NODES }),
       new Option('-n, --node <name>', 'the name of a node; repeat the flag for each node').argParser(
         (name, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
@@ -113,7 +113,7 @@ function flagGroups(): Record<string, Option[]> {
       new Option('-w, --workload <name>', 'what clients do').default('lin-kv'),
       durationFlag('time-limit', 'how many seconds to send requests and inject faults', 60_000),
       orZero(rateFlag('rate', 'requests per second, across all clients; 0 sends none')).default(5),
-      new Option('--concurrency <number>', 'number of clients; 2n is two for each node').default('1n'),
+      new Option('--concurrency <number>', 'number of clients; 2n means two clients per node').default('1n'),
       integerFlag('key-count', 'transactions and kafka: number of keys in use at a time', POSITIVE),
       integerFlag('max-txn-length', 'transactions: maximum number of steps per transaction', POSITIVE).default(4),
       integerFlag(
@@ -127,32 +127,42 @@ function flagGroups(): Record<string, Option[]> {
       choiceFlag('latency-dist', 'distribution of the latency', ['constant', 'uniform', 'exponential']).default(
         'constant',
       ),
-      choiceFlag('topology', 'broadcast: the neighbours that each node is given', TOPOLOGIES).default('grid'),
+      choiceFlag('topology', 'broadcast: the topology that assigns neighbours to each node', TOPOLOGIES).default(
+        'grid',
+      ),
       new Option(
         '--nemesis <faults>',
         'partition, kill, pause or any other Assay nemesis, separated by commas (default: none)',
       ),
-      durationFlag('nemesis-interval', 'seconds that a fault lasts, and roughly the pause between faults', 10_000),
+      durationFlag(
+        'nemesis-interval',
+        'how many seconds each fault lasts; the pause between faults is about as long',
+        10_000,
+      ),
     ],
     'Verdict and output:': [
-      new Option('--availability <share>', 'minimum share of requests that must succeed: 0 to 1, or total').argParser(
-        parseShare,
-      ),
+      new Option(
+        '--availability <share>',
+        'fraction of requests that must succeed, from 0 to 1; total means all requests',
+      ).argParser(parseShare),
       new Option('--consistency-models <models>', 'the consistency models that transactions must satisfy').default(
         'strict-serializable',
       ),
-      integerFlag('test-count', 'number of runs; stops at the first that is not valid', POSITIVE).default(1),
+      integerFlag('test-count', 'number of runs; stops at the first run that is not valid', POSITIVE).default(1),
       new Option('--log-stderr', "print the nodes' stderr"),
       new Option('--log-net-send', 'print each message when it is sent'),
       new Option('--log-net-recv', 'print each message when it arrives'),
     ],
     'Only in Assay:': [
-      orZero(rateFlag('max-msgs-per-op', 'limit on messages between servers for each operation')),
+      orZero(rateFlag('max-msgs-per-op', 'fail if the servers exchange more than this many messages per operation')),
       millisecondsFlag(
         'max-median-latency',
-        'broadcast and g-set: limit on the median stable latency (the time until all reads show a value)',
+        'broadcast and g-set: fail if the median stable latency is above this limit. Stable latency is how long a new value takes to appear in all reads',
       ),
-      millisecondsFlag('max-latency', 'broadcast and g-set: limit on the highest stable latency'),
+      millisecondsFlag(
+        'max-latency',
+        'broadcast and g-set: fail if any new value takes longer than this to appear in all reads',
+      ),
       new Option(
         '--mapping <name>',
         "how to decode the nodes' messages, so that Assay can check Raft's rules: auto (recognize common names), tutorial (like auto, but warnings become violations), none (skip the check), or a JSON file with your own names",
@@ -177,7 +187,7 @@ function millisecondsFlag(flag: string, description: string): Option {
 
 function parseShare(text: string): string {
   if (text === 'total' || (/^[\d.]+$/.test(text) && Number(text) <= 1)) return text;
-  throw badValue('availability', text, 'Pass total, or a share from 0 to 1, such as 0.9.');
+  throw badValue('availability', text, 'Pass total, or a fraction from 0 to 1, such as 0.9.');
 }
 
 function orZero(flag: Option): Option {

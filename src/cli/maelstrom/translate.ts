@@ -120,7 +120,7 @@ function nemeses(nodes: number, { flags, session, unused }: Context): RunOptions
   const distinct = new Map(specs.map((spec) => [JSON.stringify(spec), spec]));
   return [...distinct.values()].flatMap(({ name, options }) => {
     if (name === 'partition' && nodes === 1) {
-      session.noteUnused('--nemesis partition', 'one node has no link to cut');
+      session.noteUnused('--nemesis partition', 'a single node cannot be partitioned');
       return [];
     }
     const shapes = name === 'partition' && !('shape' in options) && { mix: 'jepsen' };
@@ -132,7 +132,11 @@ function clients(text: string, nodes: number): number {
   const [, number, each] = /^(\d+)(n?)$/.exec(text) ?? [];
   const total = Number(number) * (each ? nodes : 1);
   if (total >= 1 && total <= MOST_CLIENTS) return total;
-  throw badValue('concurrency', text, `Pass 1 to ${MOST_CLIENTS} clients: 10 in all, or 2n for two on each node.`);
+  throw badValue(
+    'concurrency',
+    text,
+    `Pass 1 to ${MOST_CLIENTS} clients, either as a total (such as 10) or per node (such as 2n).`,
+  );
 }
 
 /** The defined values as strings, as a command line would give them. */

@@ -13,7 +13,7 @@ export async function hostedSystem(name: string): Promise<System> {
   throw new AssayError(
     'unknown-name',
     `there is no TypeScript state machine named "${name}"`,
-    'Name raft, pbft or one of src/systems.',
+    'Name raft, pbft or another system in src/systems.',
   );
 }
 

@@ -153,12 +153,14 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ...byReason(untested.map(plainWords)).map((text) => `Not tested: ${text}`),
     !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     existsSync(page) && `Report: ${shortPath(page)}`,
-    existsSync(page) && unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
+    existsSync(page) &&
+      unsaid > 0 &&
+      pc.dim(`  The report lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
     !isBrief &&
       existsSync(offer) &&
       pc.dim(
-        `To accept these as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
+        `To accept these violations as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
       ),
     verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
     !isBrief && continuation && `Continue: ${continuation}`,
@@ -173,7 +175,7 @@ function ownNemesesLine(record: CampaignRecord, system: System | undefined): Lin
   const own = Object.entries(record.search?.ownNemeses ?? {});
   const shares = own.map(([name, runs]) => `${name} in ${grouped(runs)} of ${count(runsIn(tallyOf(record)), 'run')}`);
   const [unused] = own.find(([, runs]) => runs === 0) ?? [];
-  const advice = unused ? ` To use ${unused} alone, pass --${ownFlagName('nemesis', system)} ${unused}.` : '';
+  const advice = unused ? ` To test only ${unused}, pass --${ownFlagName('nemesis', system)} ${unused}.` : '';
   return own.length > 0 && `Your nemeses: ${shares.join('; ')}.${advice}`;
 }
 
@@ -259,7 +261,7 @@ function unknownLine(record: CampaignRecord): Line {
   const tally = tallyOf(record);
   const unknown = describeUnknown(tally);
   if (unknown === undefined || record.search || record.verdict !== 'valid') return unknown;
-  return `${unknown} The verdict is based on the other ${grouped(byVerdict(tally).valid)}.`;
+  return `${unknown} The verdict is based on the ${count(byVerdict(tally).valid, 'valid run')}.`;
 }
 
 /** The failures of a search, the most frequent first. */

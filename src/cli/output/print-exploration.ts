@@ -74,7 +74,7 @@ export function simulationSummary({ verdict, violation, walks, isStuck }: Simula
   if (isStuck) return STUCK;
   switch (verdict) {
     case 'valid':
-      return `no invariant was violated in ${count(walks, 'random walk')}; other walks may violate one`;
+      return `no invariant was violated in ${count(walks, 'random walk')}; other walks may still find a violation`;
     case 'invalid':
       return `${violation?.rule} is violated in walk ${grouped(walks)}`;
     case 'unknown':

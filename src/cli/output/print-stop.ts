@@ -17,9 +17,9 @@ export function nextSteps(session: Session): Look {
       const living = stop.crash ? running.find((id) => !stop.nodes.includes(id)) : node;
       const steps = [
         ['--files DIR', "write each node's files, and list what was unsynced or lost"],
-        ['--pcap FILE', 'write the traffic so far, for Wireshark'],
+        ['--pcap FILE', 'write the network traffic so far, for Wireshark'],
         ...([...nodes.values()].some(isJavaScript) ? [['--inspect', 'set breakpoints in Chrome or an editor']] : []),
-        ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back']] : []),
+        ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back in time']] : []),
         ...(node ? [['--core', 'write core dumps for gdb or Delve']] : []),
         ...(living ? [[`--exec ${living} COMMAND`, 'run a command or a shell on that node']] : []),
         ['--at MOMENT', `stop elsewhere: 1.25s, step:3${node ? ', function:NAME, log:TEXT' : ''}`],

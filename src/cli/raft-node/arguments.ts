@@ -65,7 +65,7 @@ export function usage(): string {
     }),
   ];
   return [
-    "Assay's reference Raft as a node of Maelstrom's protocol.",
+    "Assay's reference Raft as a Maelstrom node.",
     'Example: assay run maelstrom --bin assay-raft-node --args "--trace --reads lease" --workload lin-kv',
     '',
     ...rows.map(([flag = '', meaning]) => `  ${flag.padEnd(35)} ${meaning}`),

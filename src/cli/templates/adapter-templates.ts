@@ -82,7 +82,7 @@ export function composedSource(
   const guessesPort = !known && members.some((member) => statedClientPortOf(member) === undefined);
   const guessesFolder = members.some(({ guessesDataFolder }) => guessesDataFolder);
   const todo = (isNeeded: boolean, text: string) => (isNeeded ? `${TODO}${text}\n    ` : '');
-  const inGo = 'a Go program bypasses the library that injects it';
+  const inGo = 'a Go program bypasses the library that injects this fault';
   const patienceMs = Math.max(...members.map(({ startsWithinMs = 0 }) => startsWithinMs));
   const runDefaults = startTimeoutOf([...members, ...companions]);
   const setUp = [
@@ -121,7 +121,7 @@ ${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')
     command: ({ id }) => COMMANDS[id] as NodeCommand,
     ${todo(guessesPort, common.clientPort === undefined ? 'name the port for clients. The compose file has none.' : 'check the port for clients. It is a guess.')}clientPort: ${common.clientPort ?? GUESSED_PORT},${common.ports ? `\n    ports: ${literal(common.ports, '    ')},` : ''}
     ${todo(!known, 'check the ports between the nodes. They are a guess. Network delays apply only to these ports.')}peerPorts: ${literal(peerPorts, '    ')},
-    ${dataFolder === undefined ? `${TODO}name the folder with the server's data, for power failures and bad disks.\n    // dataFolder: '/data',` : `${todo(guessesFolder, "check the folder with the server's data. It is a guess. Disk faults affect only this folder.")}dataFolder: ${quoted(dataFolder)},`}
+    ${dataFolder === undefined ? `${TODO}name the folder with the server's data, so that Assay can inject disk faults.\n    // dataFolder: '/data',` : `${todo(guessesFolder, "check the folder with the server's data. It is a guess. Disk faults affect only this folder.")}dataFolder: ${quoted(dataFolder)},`}
     perNode: ${literal(perNode, '    ', 120)},
     immune: ${literal(known?.isInGo ? { 'clock-jump': inGo, 'disk-slow': inGo } : {}, '    ')},
   },${companions.length > 0 ? `\n  companions: ${literal(companionsOf(companions, folder), '  ', 120)},` : ''}

@@ -55,7 +55,9 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
     isInGo: true,
     setsUp: true,
     todos: (settings) => [
-      ...(NATS_MONITOR.test(settings) ? [] : ['`status` needs the monitor: start each node with --http_port 8222.']),
+      ...(NATS_MONITOR.test(settings)
+        ? []
+        : ['`status` needs the NATS monitoring port: start each node with --http_port 8222.']),
       ...(/jetstream|-js\b/i.test(settings) ? [] : ['this client needs JetStream: start each node with --jetstream.']),
       ...(/\b(password|pass|token)\b/i.test(settings)
         ? ['this client does not log in: allow access without a password (`no_auth_user`).']

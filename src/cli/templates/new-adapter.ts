@@ -52,7 +52,11 @@ function ofCompose(name: string, flags: AdapterFlags, folder: string): Omit<NewA
   const isByzantine = flags.byzantine;
   if (isByzantine && setup.members.length < LEAST_NODES) {
     const message = `--byzantine needs ${LEAST_NODES} nodes or more, and the compose file has ${setup.members.length}`;
-    throw new AssayError('bad-argument', message, 'Add replicas to it, or name them all with --services.');
+    throw new AssayError(
+      'bad-argument',
+      message,
+      'Add replicas to the compose file, or list all replicas with --services.',
+    );
   }
   const origin = namedFiles(flags.compose ?? '', folder).map((path) => relative(folder, path) || 'the compose file');
   return {

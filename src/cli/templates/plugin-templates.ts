@@ -16,7 +16,7 @@ export default defineWorkload({
   name: '${name}',
   description: 'Reads and writes of a few registers; each must be linearizable.',
   options: z.object({
-    keys: numberOption(3, { min: 1 }).describe('registers in use'),
+    keys: numberOption(3, { min: 1 }).describe('number of registers'),
   }),
   // The functions that a system's client must have. Otherwise Assay refuses the run before it starts.
   needs: ['read', 'write'],
@@ -94,7 +94,7 @@ export default defineNemesis({
     leader: z.enum(['pause', 'spare']).default('pause').describe('what happens to the leader'),
   }),
   // All kinds of faults that next may return. If the backend supports only some, next is called again until it returns
-  // one of these. If it supports none, Assay refuses the run.
+  // a supported kind. If the backend supports none, Assay refuses the run.
   needs: ({ leader }) => (leader === 'pause' ? ['pause', 'kill'] : ['kill']),
   disturbsLeader: true,
   // Assay injects these faults, confirms them, keeps them for \`duration\`, undoes them and waits for \`interval\`.

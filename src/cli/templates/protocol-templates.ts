@@ -24,7 +24,7 @@ export function protocolSource(name: string): string {
   z,
 } from 'assay/plugin';
 
-/** The value of a register. The copy with the higher version is newer. If both are equal, the writer's id decides. */
+/** The value of a register. The copy with the higher version is newer. The writer's id breaks ties. */
 interface Copy {
   readonly key: string;
   readonly version: number;
@@ -32,7 +32,7 @@ interface Copy {
   readonly value: Value;
 }
 
-/** Each message carries a copy, which the receiver keeps if it is newer than its own. */
+/** Each message carries a copy, which the receiver keeps if it is newer than the receiver's copy. */
 interface Message {
   readonly kind: 'request' | 'answer';
   readonly round: number;

@@ -7,7 +7,7 @@ export function specificationSource(name: string): string {
 interface Node {
   readonly term: number;
   readonly votedFor: number | null;
-  /** The nodes that have voted for this one in its term, sorted. */
+  /** The nodes that have voted for this node in its term, sorted. */
   readonly voters: readonly number[];
   readonly leads: boolean;
 }
@@ -19,10 +19,10 @@ interface Message {
   readonly term: number;
 }
 
-/** An election by majority. Replace it with your protocol: the manual is "assay docs models". */
+/** An election by majority. Replace it with your protocol: see "assay docs models". */
 export default defineProtocol({
   name: '${name}',
-  // The size of the model: --nodes 2, --bound terms=2. Traces may exceed it.
+  // The size of the model: --nodes 2, --bound terms=2. Traces may exceed these bounds.
   bounds: { nodes: 3, terms: 1 },
   // With --defect votes-twice, an invariant must fail. Otherwise the invariants are too weak.
   defects: { 'votes-twice': 'A node votes for every candidate of its term.' },

@@ -43,7 +43,7 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
       throw new AssayError(
         'plugin',
         `the system ${name} has a node of the kind ${JSON.stringify((node satisfies never as { kind: unknown }).kind)}`,
-        "Give `node` the kind 'hosted', 'container', 'guest' or 'program'.",
+        "Set `node.kind` to 'hosted', 'container', 'guest' or 'program'.",
       );
   }
 }

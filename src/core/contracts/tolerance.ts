@@ -86,8 +86,9 @@ export function problemOf(given: unknown): string | undefined {
   if (traitors === undefined) return 'no `byzantine.traitors`';
   const wrong = (field: string, value: unknown, wanted: string) =>
     `${typeof value === 'string' ? `'${value}'` : value} as \`byzantine.${field}\`, which must be ${wanted}`;
-  if (!Number.isInteger(traitors) || Number(traitors) < 0) return wrong('traitors', traitors, 'a whole number from 0');
-  if (!Number.isInteger(quorum) || Number(quorum) < 1) return wrong('quorum', quorum, 'a whole number from 1');
+  if (!Number.isInteger(traitors) || Number(traitors) < 0)
+    return wrong('traitors', traitors, 'a whole number of at least 0');
+  if (!Number.isInteger(quorum) || Number(quorum) < 1) return wrong('quorum', quorum, 'a whole number of at least 1');
   return typeof durable === 'boolean' ? undefined : wrong('durable', durable, 'true or false');
 }
 

@@ -40,7 +40,7 @@ export function arbitraryOperations(
   keys?: RotatingKeys,
 ): Required<Pick<WorkloadRun, 'next' | 'simplerThan'>> & Pick<WorkloadRun, 'renewKeys'> {
   if (typeof arbitrary?.generate !== 'function' || typeof arbitrary.shrink !== 'function') {
-    const wayOut = 'Pass one arbitrary of fast-check 3 or 4. Join several with fc.oneof(…).';
+    const wayOut = 'Pass a single arbitrary from fast-check 3 or 4. Combine several arbitraries with fc.oneof(…).';
     throw new AssayError('plugin', 'the second argument of arbitraryOperations is not a fast-check arbitrary', wayOut);
   }
   const origins = new WeakMap<Operation, Drawn>();

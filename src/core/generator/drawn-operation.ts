@@ -15,15 +15,15 @@ export function drawnOperation(drawn: unknown): Operation {
   if (problem === undefined) return fields as unknown as Operation;
   throw new AssayError(
     'plugin',
-    `an arbitrary generated ${isPlainObject(drawn) ? JSON.stringify(fields).slice(0, 80) : nameOf(drawn)}, which is not an operation: ${problem}`,
+    `a fast-check arbitrary generated ${isPlainObject(drawn) ? JSON.stringify(fields).slice(0, 80) : nameOf(drawn)}, which is not an operation: ${problem}`,
     "Generate { f, key, value }, with all arguments in value: fc.record({ f: fc.constant('push'), value: fc.nat() }).",
   );
 }
 
 function problemOf(fields: Readonly<Record<string, Value>>): string | undefined {
-  if (typeof fields.f !== 'string') return 'it needs a string as f';
+  if (typeof fields.f !== 'string') return 'its field f must be a string';
   const other = Object.keys(fields).find((name) => !FIELDS.includes(name));
-  if (other !== undefined) return `a history has no field ${other}`;
+  if (other !== undefined) return `operations have no field ${other}`;
   const wrong = ['key', 'node'].find((name) => name in fields && typeof fields[name] !== 'string');
   return wrong && `its ${wrong} must be a string`;
 }
@@ -51,7 +51,7 @@ function nameOf(value: unknown): string {
 function notJson(what: string, path: string): AssayError {
   return new AssayError(
     'plugin',
-    `an arbitrary generated ${what} as ${path}, which a JSON history cannot store`,
+    `a fast-check arbitrary generated ${what} as ${path}, which a JSON history cannot store`,
     'Convert it with .map(), such as fc.bigInt().map(String), or leave it out: fc.double({ noNaN: true, noDefaultInfinity: true }).',
   );
 }

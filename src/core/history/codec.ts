@@ -149,7 +149,7 @@ export function decodeEvent(text: string, place: LinePlace): RunEvent {
   if (!parsed.success) {
     const issue = parsed.error.issues[0];
     const path = issue?.path.join('.') || 'the event';
-    throw malformed(place, `is not an event of a history: ${path}: ${issue?.message ?? 'unreadable'}`, parsed.error);
+    throw malformed(place, `is not a history event: ${path}: ${issue?.message ?? 'unreadable'}`, parsed.error);
   }
   // Return the original JSON, because the copy in `parsed.data` drops fields named "__proto__", which a value may have.
   // The cast is safe: the schema is looser than the type only in the details of a fault or of a trace step, which

@@ -24,8 +24,7 @@ export class Pairing {
    */
   observe(event: OperationEvent): PairedOperation | undefined {
     const { process, timeUs } = event;
-    if (timeUs < this.lastUs)
-      throw malformed(event, `comes after an event at ${this.lastUs} µs, so time runs backwards`);
+    if (timeUs < this.lastUs) throw malformed(event, `follows an event at ${this.lastUs} µs, so time runs backwards`);
     this.lastUs = timeUs;
     const open = this.outstanding.get(process);
     if (event.kind === 'invoke') {
@@ -60,7 +59,7 @@ export class Pairing {
 function malformed(event: OperationEvent, what: string): AssayError {
   return new AssayError(
     'bad-file',
-    `The history is malformed: at ${event.timeUs} µs, "${event.kind}" of "${event.f}": process ${event.process} ${what}`,
+    `The history is malformed: at ${event.timeUs} µs (the "${event.kind}" event of "${event.f}"), process ${event.process} ${what}`,
     'Each process must complete an operation before it invokes the next one, and the events must be in time order.',
   );
 }

@@ -5,5 +5,5 @@ export function notUsed(what: string, because: string): string {
 
 /** The note on a file whose last line is incomplete, as a killed process leaves it. */
 export function cutOffNote(file: string, line: number): string {
-  return `line ${line}, the last of ${file}, is cut off and was skipped: its writer was probably killed`;
+  return `the last line of ${file} (line ${line}) is cut off and was skipped: the program that wrote the file was probably killed`;
 }

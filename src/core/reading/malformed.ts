@@ -31,6 +31,6 @@ export const MAX_FORM = 64 * 1024 * 1024;
 
 /** @throws AssayError `bad-file`, for a line that is longer than {@link MAX_FORM} */
 export function rejectLongLine(file: string, line: number): never {
-  const what = `this line does not end within ${MAX_FORM} characters`;
+  const what = `this line is longer than ${MAX_FORM} characters`;
   throw malformedAt(file, { line, column: 1 }, what, 'Check that the file is a history.');
 }

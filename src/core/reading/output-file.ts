@@ -5,7 +5,11 @@ import { statOf } from './files.js';
 export function requireNewFile(option: string, path: string): void {
   const found = statOf(path);
   if (!found?.isFile() || found.size === 0) return;
-  throw new AssayError('bad-argument', `${option} would overwrite ${path}`, 'Remove that file, or give another name.');
+  throw new AssayError(
+    'bad-argument',
+    `${option} would overwrite ${path}`,
+    'Remove that file, or choose another name.',
+  );
 }
 
 /** Runs `write`, and names the option in an error of the file system. */

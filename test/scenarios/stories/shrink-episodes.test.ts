@@ -68,7 +68,7 @@ inTurn(it)(
     const waits = { recoveryMs: 33_000, operationTimeoutMs: 1000, rate: 2 };
     const { steps, best } = await shrunk('elect-identical-timeouts', failure, [KILL], waits);
     expect(steps[0]?.[2]).toBe(2000);
-    expect(steps.at(-1)).toEqual(['the whole time for recovery', 1, 33_000]);
+    expect(steps.at(-1)).toEqual(['the full recovery time', 1, 33_000]);
     expect(best.record.story?.at(-1)).toContain('within 33.00 s');
     const unconfirmed = { ...best, record: { ...best.record, options: { ...best.options, recoveryMs: 2000 } } };
     expect(whyGivenUp(failure, best, undefined)).toBeUndefined();

@@ -98,7 +98,7 @@ function requireUsable(name: string, all: Catalogue, system: System, flag: strin
     throw new AssayError(
       'bad-argument',
       `${flag} cannot combine "${name}" with names`,
-      `Leave out "${name}" or the names.`,
+      `Pass either "${name}" or a list of names.`,
     );
   }
   const names = [...all.workloads.keys(), ...all.nemeses.keys()];

@@ -84,14 +84,14 @@ function judgeTogether(
     const evidence = judged();
     return {
       ...evidence,
-      summary: `${evidence.summary} ${share}, which only vary the seeds or options of other runs.`,
+      summary: `${evidence.summary} ${share}. The skipped runs only vary the seeds or options of other runs.`,
     };
   }
   const more = untested.length > MAX_NAMES ? ` and ${grouped(untested.length - MAX_NAMES)} more` : '';
   return {
     verdict: 'unknown',
     summary: `Inconclusive. ${share}. Nothing was tested with ${untested.slice(0, MAX_NAMES).join(', ')}${more}.`,
-    wayOut: 'Continue the campaign with a longer --budget, or without one.',
+    wayOut: 'Continue the campaign with a longer --budget, or without --budget.',
   };
 }
 

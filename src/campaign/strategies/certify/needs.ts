@@ -101,7 +101,7 @@ export function judgeNeeds(
     verdict: 'unknown',
     summary: `Inconclusive. The valid runs still lack ${missing.join('; ')}.`,
     wayOut: record.budget?.isUsedUp
-      ? 'The budget has run out. Continue the campaign with a longer --budget, or without one.'
+      ? 'The budget has run out. Continue the campaign with a longer --budget, or without --budget.'
       : 'The report shows why any run was not valid. To make more runs, continue the campaign with --resume.',
   };
 }

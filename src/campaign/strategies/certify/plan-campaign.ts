@@ -80,7 +80,7 @@ export async function planCampaign(
   const usualRuns = gatheredIn === undefined ? variedRunsOf(given) : EPISODE_NEEDS[given.profile].episodes;
   const { variedRuns = usualRuns } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
-    throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Give a whole number, or 0 for none.');
+    throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Pass a whole number, or 0 for none.');
   }
   const { catalogue, names: plugins, isNarrowed, leftOut } = await choosePlugins(all, system, given.plugins);
   const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };

@@ -26,14 +26,17 @@ export function campaignEvidence(profile: ProfileName, reach: CampaignReach | un
   const evidence = judgeReach(profile, reach);
   const guards = reach?.classes.filter(({ guard, times }) => guard && times === 0).map(({ name }) => name) ?? [];
   if (guards.length === 0) return evidence;
-  return { ...evidence, summary: `${evidence.summary} Guards that no traitor reached: ${guards.join(', ')}.` };
+  return {
+    ...evidence,
+    summary: `${evidence.summary} Defences against traitors that were never triggered: ${guards.join(', ')}.`,
+  };
 }
 
 function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
   if (reach === undefined) {
     return {
       verdict: 'valid',
-      summary: 'No run recorded a trace, so the states that its nodes reached are not known.',
+      summary: 'No run recorded a trace, so Assay does not know which states the nodes reached.',
     };
   }
   const withRarity = reach.classes.filter(({ rarity }) => rarity !== undefined);
@@ -51,7 +54,7 @@ function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): Cam
   if (withRarity.length === 0) return { verdict: 'valid', summary: `${share}.` };
   const requiring = PROFILES.findLast((each) => neverReached.some(({ rarity }) => rarity === RAREST_REQUIRED[each]));
   if (requiring === undefined) {
-    return { verdict: 'valid', summary: `${share}, including all that any profile requires.` };
+    return { verdict: 'valid', summary: `${share}, including everything that the strictest profile requires.` };
   }
   return { verdict: 'valid', summary: `${share}. ${describeMissing(neverReached, requiring)}` };
 }

@@ -129,9 +129,9 @@ export function isHarder(run: RunOptions, drawn: RunOptions): boolean {
 export function describeVariedRuns(varied: readonly VariedRun[]): string {
   const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
   const excused = varied.filter(({ doubt }) => doubt?.reason === 'excused').length;
-  const slow = excused > 0 ? ` except slow service in ${grouped(excused)}, which heavy load may explain` : '';
+  const slow = excused > 0 ? ` except slow service in ${count(excused, 'run')}, which heavy load may explain` : '';
   const all = `${count(varied.length, 'short randomized run')} found nothing${slow}`;
-  if (valid.length === 0) return `${all}; none had enough evidence.`;
+  if (valid.length === 0) return `${all}, but no run had enough evidence for a verdict.`;
   const distinct = (of: (run: RunOptions) => number) => [...new Set(valid.map(of))].sort((a, b) => a - b);
   const clients = distinct(({ concurrency }) => concurrency);
   const changed = [...new Set(valid.flatMap(({ systemOptions }) => Object.keys(systemOptions)))].filter(

@@ -55,7 +55,7 @@ export function cannotContinue(
   return new AssayError(
     'unsupported',
     `the exploration cannot continue: ${reason}`,
-    'Leave out --resume to start a new one.',
+    'Leave out --resume to start a new exploration.',
   );
 }
 

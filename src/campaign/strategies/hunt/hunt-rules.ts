@@ -134,12 +134,12 @@ function adviceOnNemeses({ search, tally = [] }: CampaignRecord): string | undef
 
 function describeTiming(timing: Calibration | undefined): string {
   if (timing?.electionMs === undefined || timing.leaderless) return '';
-  return ` Faults were scaled to an election time of ${formatDuration(usFromMs(timing.electionMs))}.`;
+  return ` Fault durations were scaled to an election time of ${formatDuration(usFromMs(timing.electionMs))}.`;
 }
 
 function describeGuests(twice = 0, changedAfter: number | undefined): string {
   const same =
     twice > 0 ? ` ${count(twice, 'run')} began with the same events when repeated to check determinism.` : '';
   if (changedAfter === undefined) return same;
-  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to test only the current one.`;
+  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to test only the current version.`;
 }

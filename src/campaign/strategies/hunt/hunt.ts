@@ -46,7 +46,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const { catalogue, store, runs, budgetMs } = environment;
   requireJobs(environment);
   if (runs === undefined && budgetMs === undefined) {
-    throw new AssayError('bad-argument', 'a hunt needs a number of runs or a time after which it ends');
+    throw new AssayError('bad-argument', 'a hunt needs a number of runs or a time limit');
   }
   const system = findSystem(options, catalogue);
   const systemOptions = asWritten(system.options, options.systemOptions);

@@ -69,8 +69,8 @@ function evidenceOf(
     const failedAnew = drawn.filter(({ verdict }) => verdict === 'invalid').length;
     const extent =
       failedAnew === 0
-        ? `The failed run reproduced it with its own seed${drawn.length > 0 ? `, and none of ${count(drawn.length, 'run')} with new seeds did` : ''}.`
-        : `It was seen in ${grouped(failedAnew)} of ${count(drawn.length, 'run')} with new seeds.`;
+        ? `The violation occurred with the original seed${drawn.length > 0 ? `, but in none of ${count(drawn.length, 'run')} with new seeds` : ''}.`
+        : `The violation was seen in ${grouped(failedAnew)} of ${count(drawn.length, 'run')} with new seeds.`;
     return { verdict: 'invalid', summary: `${what}. ${extent}` };
   }
   const clean = drawn.filter(({ verdict }) => verdict === 'valid').length;

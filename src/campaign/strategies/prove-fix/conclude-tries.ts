@@ -73,7 +73,7 @@ export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvid
 export function describePlan(tried: TriedFailure, tryMs: number | undefined): string {
   const { reached } = neededAfter(beforeOf(tried));
   const time = tryMs
-    ? ` That takes at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
+    ? ` These attempts take at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
     : '';
   return `${nameOf(tried.failure)}: ${tries(reached)} must reach the situation that triggered the bug, without failing.${time} ${describeBefore(tried)}`;
 }
@@ -94,13 +94,13 @@ function describeGone(tried: TriedFailure, after: Measurement): string {
   const evidence =
     lacking(after, before).otherCourse > 0
       ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
-      : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. So did ${tries(after.wide)} at a different pace.`;
+      : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. Another ${tries(after.wide)} at a different pace passed too.`;
   return `${confidence}. ${evidence} ${describeBefore(tried)}`;
 }
 
 function describeUndecided(tried: TriedFailure, after: Measurement): string {
   const before = beforeOf(tried);
-  const clean = `It did not occur in ${tries(after.tries)}`;
+  const clean = `The failure did not occur in ${tries(after.tries)}`;
   if (!('assumed' in before) && before.reached === 0 && !tried.isSettled) return `${clean}.`;
   if (isRare(tried)) return `${clean}, but that is weak evidence. ${describeBefore(tried)}`;
   const miss = commonestMiss(tried);
@@ -110,10 +110,10 @@ function describeUndecided(tried: TriedFailure, after: Measurement): string {
 
 function describeBefore({ assumed, before }: TriedFailure): string {
   if (assumed)
-    return `Assay assumes that the failure used to occur in ${percent(assumed.rate)} of such attempts, because ${assumed.why}.`;
+    return `Assay assumes that the failure used to occur in ${percent(assumed.rate)} of the attempts, because ${assumed.why}.`;
   const { failed, tries: all, reached } = measurementOf(before.filter(({ kind }) => kind === undefined));
   const ofThem = reached < all ? `, of which ${grouped(reached)} reached the triggering situation` : '';
-  return `Before the change, it occurred in ${grouped(failed)} of ${tries(all)} with other timings${ofThem}.`;
+  return `Before the change, the failure occurred in ${grouped(failed)} of ${tries(all)} with other timings${ofThem}.`;
 }
 
 /** Whether the old build failed so seldom that the new one got no tries with other timings, or too few to tell. */
@@ -127,7 +127,7 @@ function wayOn(tried: TriedFailure, measures: boolean, hunt: string): string {
   if (measures) return 'Without --runs, the proof makes as many attempts as it needs.';
   if (isRare(tried))
     return `This schedule triggers the bug only with a rare timing. Name another run with the same failure, or search the new build: ${hunt}.`;
-  return `The schedule does not fit the new build, so it cannot test the fix. Hunt for the bug in the new build: ${hunt}.`;
+  return `The schedule does not fit the new build: too few attempts reach the situation that triggered the bug. Hunt for the bug in the new build: ${hunt}.`;
 }
 
 /** Times and nodes differ from try to try, so this compares the reasons without them. */

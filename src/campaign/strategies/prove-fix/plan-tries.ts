@@ -48,7 +48,7 @@ export async function planTries(
   if (isMeasured || (!hasOld && before.length >= TELLING_TRIES)) return { ...tried, before, isInherited: true };
   if (hasOld) return tried;
   const why = isSame(oldHash)
-    ? 'no option, such as --bin, distinguishes the new build from the old one'
+    ? 'you passed no option, such as --bin, that distinguishes the new build from the old build'
     : 'the old program is no longer at its path. To measure the real rate, put the old program back and pass the new one with --bin';
   return { ...tried, assumed: { rate: limitsFor(options, environment).assumed, why } };
 }

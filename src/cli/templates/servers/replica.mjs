@@ -13,7 +13,7 @@ const SILENCE_MS = 2000;
 const [CLIENT_PORT, PEER_PORT] = [8080, 9090];
 const FOLDER = '/assay/data';
 
-/** Every proposal and vote that this node knows, as a line of JSON, with its epoch. It passes all of them on. */
+/** Every proposal and vote that this node knows, as a line of JSON, with its epoch. The node forwards them all. */
 const messages = new Map();
 /** The messages that this node has not yet saved or forwarded. */
 const news = [];
@@ -21,7 +21,7 @@ const subscribers = new Set();
 const proposals = new Map();
 const voters = new Map();
 const GENESIS = { name: '', epoch: 0, height: 0 };
-/** The blocks that have a quorum of votes, and whose ancestors all have one too. */
+/** A block is stored here once the block and all its ancestors have a quorum of votes. */
 const notarized = new Map([[GENESIS.name, GENESIS]]);
 let longest = GENESIS;
 let executed = GENESIS;
@@ -54,7 +54,7 @@ function notarize(block, parent) {
   proposals.delete(block.name);
   notarized.set(block.name, block);
   if (block.height > longest.height) longest = block;
-  // Three blocks of consecutive epochs make the middle one final.
+  // Three blocks of consecutive epochs make the middle block final.
   if (notarized.get(parent.parent)?.epoch === block.epoch - 2) execute(parent);
 }
 

@@ -44,7 +44,7 @@ export function checkFields(written: Written, fields: Fields, place: Place, requ
   }
   for (const name of required.filter((each) => absent.includes(each))) {
     const near = unknown.find((each) => distance(each.toLowerCase(), name.toLowerCase()) <= name.length / 2);
-    const wayOut = near ? `Is \`${near}\` a misspelling of it?` : `Add it: ${fields[name]?.is}.`;
+    const wayOut = near ? `If \`${near}\` is a misspelling, rename it to \`${name}\`.` : `Add it: ${fields[name]?.is}.`;
     throw place.error(`has no ${place.name(name)}`, wayOut);
   }
   for (const [name, field] of Object.entries(fields)) checkField(written[name], name, field, place);
@@ -53,7 +53,7 @@ export function checkFields(written: Written, fields: Fields, place: Place, requ
 export function checkField(given: unknown, name: string, field: Field, place: Place): void {
   if (isAbsent(given)) return;
   if (!fits(given, field)) {
-    const wayOut = `It must be ${field.is}${field.readAs ? ', or a function that returns that' : ''}.`;
+    const wayOut = `It must be ${field.is}${field.readAs ? ', or a function that returns such a value' : ''}.`;
     throw place.error(`has ${show(given)} as ${place.name(name)}`, `${nearestChoice(given, field)}${wayOut}`);
   }
   if (field.fields && isObject(given)) checkFields(given, field.fields, place.in(name), field.required);

@@ -21,11 +21,15 @@ export function completeClient(system: Record<string, unknown>, place: Place): v
     checkFields(client, CLIENT_PROGRAM_FIELDS, place.in('client'));
     const stranger = Object.keys(client).find((name) => !Object.hasOwn(CLIENT_PROGRAM_FIELDS, name));
     if (stranger) {
-      const wayOut = 'Its fields are program, image, command and port. `env` and `files` belong in `command`.';
+      const wayOut =
+        'The fields of `client` are program, image, command and port. `env` and `files` belong in `command`.';
       throw place.error(`has an unknown field \`client.${stranger}\``, wayOut);
     }
     if (isAbsent(client.program) && isAbsent(client.image))
-      throw place.error('has a `client` without `program` or `image`', "Add one: client: { program: './client' }.");
+      throw place.error(
+        'has a `client` without `program` or `image`',
+        "For example, write client: { program: './client' }.",
+      );
     system.client = Object.assign((context: ClientContext<unknown>) => clientOf(context), { [WRITTEN]: client });
   }
   const written: unknown = Object(system.client)[WRITTEN];

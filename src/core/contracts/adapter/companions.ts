@@ -102,7 +102,7 @@ function completeCompanion(id: MachineId, given: unknown, outer: Place): Compani
   const place = outer.in(id);
   if (isObject(given)) checkFields(given, COMPANION_FIELDS, place);
   if (!isObject(given) || !hasFiles(given)) {
-    const wayOut = "Give it one: { program: './driver' }, or { image: 'debian' }.";
+    const wayOut = "For example, write { program: './driver' }, or { image: 'debian' }.";
     throw place.error(`has no \`program\` or \`image\` in ${outer.name(id)}`, wayOut);
   }
   const { image, command } = given;

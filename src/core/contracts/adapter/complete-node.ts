@@ -59,7 +59,7 @@ function kindOf(node: Written, place: Place): Kind {
   if (node.kind === 'guest' && has('image')) return 'container';
   if (has('kind')) {
     if (Object.hasOwn(NODE_FIELDS, String(node.kind))) return node.kind as Kind;
-    const wayOut = "Leave `kind` out, or give 'hosted', 'container', 'guest' or 'program'.";
+    const wayOut = "Leave `kind` out, or set it to 'hosted', 'container', 'guest' or 'program'.";
     throw place.error(`has a node of the kind ${JSON.stringify(node.kind)}`, wayOut);
   }
   if (has('image')) return 'container';
@@ -67,7 +67,10 @@ function kindOf(node: Written, place: Place): Kind {
   if (has('program')) return 'guest';
   if (has('create')) return 'hosted';
   checkFields(node, NODE_FIELDS.guest, place.in('node'));
-  throw place.error('has a node without `program` or `image`', "Add one: program: './server', or image: 'redis:7'.");
+  throw place.error(
+    'has a node without `program` or `image`',
+    "For example, add program: './server', or image: 'redis:7'.",
+  );
 }
 
 /** The command of a node that names none: the program alone, or the image's own command. */

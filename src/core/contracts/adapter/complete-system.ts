@@ -105,7 +105,7 @@ export function misplacedFields(system: System): string[] {
     if (Object.hasOwn(NODE_FIELDS[system.node.kind], name))
       return `Assay ignores \`${name}\` outside \`node\`. Write \`node: { ...system.node, ${name} }\`.`;
     if (name !== 'consistency' || !resemblesConsistency(Reflect.get(system, name))) return [];
-    return `Assay ignores \`consistency\`. Give it once, to \`defineSystem\`, as one of ${CONSISTENCIES.join(', ')}.`;
+    return `Assay ignores \`consistency\`. Set it only once, in the call to \`defineSystem\`, to one of ${CONSISTENCIES.join(', ')}.`;
   });
   return [...misplaced, ...ignoredCompanions(system), ...ignoredByzantine(system)];
 }
@@ -114,7 +114,10 @@ function requireConsistent(system: System, place: Place): void {
   const { guest, image } = nodeTraitsOf(system);
   const hook = (['setUp', 'afterStart'] as const).find((name) => system[name]);
   if (hook && !guest && !image) {
-    throw place.error(`has \`${hook}\`, but its nodes are not servers`, 'Let the nodes prepare themselves.');
+    throw place.error(
+      `has \`${hook}\`, but its nodes are not servers`,
+      'Remove this hook, and move its work into the code of the nodes.',
+    );
   }
   const asker = (['transferLeadership', 'changeMembership'] as const).find((name) => system[name]);
   if (asker && system.lacksStatus) {
@@ -130,7 +133,11 @@ function requireVariedOptions({ varies, options: { shape } }: System, place: Pla
   if (!Array.isArray(varies) || checkedVaries.has(varies)) return;
   const options = Object.keys(shape);
   const stranger = varies.find((name) => !options.includes(name));
-  if (stranger) throw place.error(`has no option "${stranger}", which \`varies\` names`, didYouMean(stranger, options));
+  if (stranger)
+    throw place.error(
+      `lists "${stranger}" in \`varies\`, but has no option of that name`,
+      didYouMean(stranger, options),
+    );
   checkedVaries.add(varies);
 }
 

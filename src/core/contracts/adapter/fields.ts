@@ -54,7 +54,7 @@ const FILE: Field = { schema: z.union([z.string(), z.instanceof(URL)]), is: 'a p
 const AMOUNT: Field = { schema: z.union([z.number().nonnegative(), z.literal(Infinity)]), is: 'a number' };
 const SIZE: Field = { schema: z.union([z.int().min(1), z.literal(Infinity)]), is: 'a number of nodes' };
 const PORT: Field = { schema: port, is: 'a port number' };
-const WORDS: Field = { schema: z.union([z.string(), LIST.schema]), is: 'a list of words' };
+const WORDS: Field = { schema: z.union([z.string(), LIST.schema]), is: 'a list of command arguments' };
 
 const oneOf = (...choices: readonly (string | number)[]): Field => ({
   schema: z.literal(choices),
@@ -206,7 +206,7 @@ export const COMMAND_FIELDS = {
   env: OBJECT,
   envFile: TEXT,
   files: OBJECT,
-  modes: { schema: z.record(z.string(), z.int()), is: 'permissions by path, such as 0o600' },
+  modes: { schema: z.record(z.string(), z.int()), is: 'an object that maps paths to permissions such as 0o600' },
   beside: OBJECT,
 } satisfies Record<keyof NodeCommand, Field>;
 
@@ -219,7 +219,7 @@ const SERVER = {
   native: value(FLAG),
   command: called({ schema: z.union([WORDS.schema, anyObject]), is: WORDS.is, fields: COMMAND_FIELDS }),
   clientPort: value(PORT),
-  ports: value({ schema: z.record(z.string(), port), is: 'port numbers by name' }),
+  ports: value({ schema: z.record(z.string(), port), is: 'an object that maps names to port numbers' }),
   peerPorts: value({ schema: z.array(port), is: 'a list of port numbers' }),
   keepsConnections: value(FLAG),
   dataFolder: value(TEXT),
@@ -236,13 +236,13 @@ const TIES_FIELDS = {
     items: oneOf('started', 'healthy', 'completed'),
   },
   startsWithout: TEXTS,
-  healthCheck: { schema: texts.min(1).or(z.literal('image')), is: "a list of words, or 'image'" },
+  healthCheck: { schema: texts.min(1).or(z.literal('image')), is: "a list of command arguments, or 'image'" },
   healthTimeoutMs: { schema: z.number().positive(), is: 'a number of milliseconds' },
   postStart: {
     ...LIST,
     items: {
       ...objectOf({
-        command: { schema: texts.min(1), is: 'a list of words' },
+        command: { schema: texts.min(1), is: 'a list of command arguments' },
         env: OBJECT,
         user: TEXT,
       } satisfies Record<keyof PostStart, Field>),
@@ -258,7 +258,7 @@ const TIES_FIELDS = {
     items: {
       ...objectOf({
         name: TEXT,
-        path: { schema: z.string().regex(/^\/+[^/]/), is: 'an absolute path below /' },
+        path: { schema: z.string().regex(/^\/+[^/]/), is: 'an absolute path other than /' },
         isReadOnly: FLAG,
         holdsNoData: FLAG,
       } satisfies Record<keyof Volume, Field>),
@@ -292,7 +292,7 @@ export const CLIENT_PROGRAM_FIELDS = {
   program: SERVER.program,
   image: SERVER.image,
   command: SERVER.command,
-  port: { ...TEXT, is: 'the name of one of `node.ports`' },
+  port: { ...TEXT, is: 'the name of a port in `node.ports`' },
 } satisfies Record<keyof ProgramOfClient<never>, Field>;
 
 export const NODE_FIELDS: Readonly<Record<System['node']['kind'], Fields>> = {

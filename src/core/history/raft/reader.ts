@@ -127,7 +127,7 @@ export class TraceFileReader {
     if (this.firstUnknown === undefined) return;
     throw new AssayError(
       'bad-file',
-      `${this.firstUnknown.message}. Unknown in the trace: ${this.unknownWords.inWords()}`,
+      `${this.firstUnknown.message}. Unknown names in the trace: ${this.unknownWords.inWords()}`,
       'Remove these lines, or use the names listed in `assay docs traces`. Give any other message the type "Other".',
     );
   }
@@ -167,7 +167,8 @@ export class TraceFileReader {
     const read = parseTraceLine(json);
     if (this.unread !== undefined) throw this.unread;
     if (read.is === 'malformed') {
-      if (isEtcdLine(json)) throw malformed(file, line, `is an event of etcd-io/raft among lines of ${TRACE_FORMAT}`);
+      if (isEtcdLine(json))
+        throw malformed(file, line, `is an event of etcd-io/raft, but earlier lines have the format ${TRACE_FORMAT}`);
       const protocol = protocolStartedBy(name) ?? 'raft';
       if (protocol !== 'raft') throw ofOtherProtocol(file, line, protocol, 'raft');
       const error = malformed(file, line, `is not a line of ${TRACE_FORMAT}: ${read.what}`);
@@ -241,7 +242,8 @@ export class TraceFileReader {
 
   private etcdLine(json: unknown, file: string, line: number): PartialTraceEvent[] {
     this.whole = false;
-    if (isOwn(json)) throw malformed(file, line, `is a line of ${TRACE_FORMAT} among events of etcd-io/raft`);
+    if (isOwn(json))
+      throw malformed(file, line, `has the format ${TRACE_FORMAT}, but earlier lines are events of etcd-io/raft`);
     const read = this.etcd.read(json, (field) => this.unknownFields.add(field, file, line));
     if (read.is === 'malformed') throw malformed(file, line, `is not an event of etcd-io/raft: ${read.what}`);
     if (read.is === 'other') this.others++;

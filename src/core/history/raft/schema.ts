@@ -5,8 +5,8 @@ import type { EntryRef, RaftStep } from './steps.js';
 export const TRACE_FORMAT = 'assay-trace/1';
 
 const count = z.number().int().nonnegative();
-const index = count.describe('an index of the log, from 1; 0 means before the first entry');
-const first = z.number().int().min(1).describe('an index of the log, from 1');
+const index = count.describe('a log index, starting at 1; 0 means before the first entry');
+const first = z.number().int().min(1).describe('a log index, starting at 1');
 const term = count.describe('a term');
 const node = z.string().min(1).describe('a node of the cluster');
 const candidate = node
@@ -23,7 +23,7 @@ const stateHash = z
 const voters = z.array(node).readonly();
 const configuration = z
   .object({
-    voters: voters.describe('the servers that vote and whose copies of an entry count'),
+    voters: voters.describe('the servers that count towards election and commit quorums'),
     next: voters.optional().describe('in joint consensus: the voters of the next configuration'),
     held: z
       .boolean()
@@ -44,7 +44,7 @@ const entryRef = z.object({
 });
 /** An entry is `{}` if its term and command were not recorded. The number of entries is still known. */
 const partialEntryRef = entryRef.partial();
-const message = z.unknown().describe('a message of Raft');
+const message = z.unknown().describe('a Raft message');
 
 /** The schemas of all steps with all their fields. */
 function stepsOf<Entry extends z.ZodType>(entry: Entry) {
@@ -68,7 +68,9 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
           .describe('the node lost its disk while it was not a member, and was added again at or before this entry'),
       },
     ),
-    UpdateTerm: step('UpdateTerm', 'The node enters a later term because a message mentions it.', { term }),
+    UpdateTerm: step('UpdateTerm', 'The node enters a later term because it received a message with that term.', {
+      term,
+    }),
     BecomeFollower: step(
       'BecomeFollower',
       'The node follows the leader of its term. The leader is null if the node does not know it.',
@@ -133,9 +135,9 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
     ),
     ReadRequest: step('ReadRequest', 'A read waits until a majority confirms the leader and `readIndex` is applied.', {
       term,
-      read: count.describe('number of the read in this process'),
+      read: count.describe('a number that identifies the read within this process'),
       readIndex: index,
-      round: count.describe('round of the messages that a majority must answer'),
+      round: count.describe('the heartbeat round that a majority must acknowledge'),
     }),
     ServeRead: step('ServeRead', 'Reads were answered from the state after `index`.', {
       term,
@@ -148,7 +150,9 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
       'The leader stops accepting requests and starts a leadership transfer to `target` (thesis §3.10).',
       { term, target: node },
     ),
-    ResumeLeadership: step('ResumeLeadership', 'A transfer failed, and the leader takes requests again.', { term }),
+    ResumeLeadership: step('ResumeLeadership', 'A leadership transfer failed, and the leader accepts requests again.', {
+      term,
+    }),
     UseConfiguration: step(
       'UseConfiguration',
       'From now on, the node uses this configuration for election and commit quorums.',
@@ -157,7 +161,7 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
       },
     ),
     Send: step('Send', 'A message leaves the node.', { to: node, message }),
-    Receive: step('Receive', 'The node starts to handle a message. The steps that result from it come later.', {
+    Receive: step('Receive', 'The node starts to handle a message. The resulting steps follow as separate events.', {
       from: node,
       message,
     }),
@@ -214,7 +218,7 @@ const raftMessages = [
     prevLogIndex: index.optional(),
     prevLogTerm: term.optional(),
     entries: z.array(partialEntryRef).readonly().optional(),
-    entryCount: count.optional().describe('instead of `entries`: their number'),
+    entryCount: count.optional().describe('number of entries, for traces that omit `entries`'),
     lastEntries: z
       .array(partialEntryRef)
       .readonly()
@@ -282,7 +286,7 @@ const stateSchema = z
       .optional()
       .describe('the voting nodes: one list, two during a membership change, or none while they are unknown'),
   })
-  .describe('The state of a node between two steps: any of its variables.');
+  .describe('The state of a node between two steps. Each variable is optional.');
 
 /**
  * Classes of events that a node can record completely. A header may name them; otherwise they are inferred from the
@@ -324,7 +328,7 @@ const headerSchema = z
         'present if the network recorded the trace, which then has all node starts, sends and deliveries in one global order',
       ),
   })
-  .describe('Optional first line: the version of the format, and facts that a reader cannot infer.');
+  .describe('Optional first line: the version of the format, and facts that Assay cannot infer from the events.');
 export type TraceHeader = z.output<typeof headerSchema>;
 
 const partial = stepsOf(partialEntryRef);

@@ -189,7 +189,7 @@ describe('the groups of an adapter', () => {
     [{ intolerable: ['clock-rat'] }, "has ['clock-rat'] as `intolerable`", 'Did you mean "clock-rate"?'],
     [{ leastNodes: () => 'three' }, "has 'three' as `leastNodes`", 'a number of nodes'],
     [{ runDefaults: { timeLimit: 5 } }, 'has an unknown field `runDefaults.timeLimit`', '`timeLimitMs`'],
-    [{ varies: ['read'] }, 'has no option "read", which `varies` names', '"reads"'],
+    [{ varies: ['read'] }, 'lists "read" in `varies`, but has no option of that name', '"reads"'],
     [{ node: { program: 'p', clientport: 1 } }, 'has an unknown field `node.clientport`', '`clientPort`'],
     [{ node: { program: 'p', port: 1 } }, 'has no `node.clientPort`', 'a port number'],
     [{ node: { image: { pakages: [] }, clientPort: 1 } }, 'has an unknown field `node.image.pakages`', '`packages`'],

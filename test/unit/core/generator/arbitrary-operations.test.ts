@@ -75,13 +75,13 @@ describe('operations from an arbitrary', () => {
     [cycle, 'a cycle as operation.value[0]'],
   ])('are refused if JSON would change them (%#)', (value, message) => {
     expect(() => drawn(putOf(fc.constant(value)), 1)).toThrow(
-      `an arbitrary generated ${message}, which a JSON history`,
+      `a fast-check arbitrary generated ${message}, which a JSON history`,
     );
   });
 
   it.each([
-    [7, 'generated 7, which is not an operation: it needs a string as f'],
-    [{ f: 'put', item: 1 }, 'a history has no field item'],
+    [7, 'generated 7, which is not an operation: its field f must be a string'],
+    [{ f: 'put', item: 1 }, 'operations have no field item'],
     [{ f: 'put', key: 1 }, 'its key must be a string'],
   ])('are refused if they are none: %j', (operation, message) => {
     expect(() => drawn(fc.constant(operation) as never, 1)).toThrow(message);

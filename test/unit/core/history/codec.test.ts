@@ -92,7 +92,7 @@ it.each([
   ...['"kind":"invoke","dueUs":"1"', '"kind":"trace","node":"n1"', '"kind":"trace","name":"Send"', '"kind":"note"'],
 ])('an operation with %s is no event', (fields) => {
   const line = `{"kind":"ok","timeUs":1,"process":0,"f":"read",${fields}}`;
-  expect(() => decodeEvent(line, { file: 'history', line: 1 })).toThrow(/is not an event/);
+  expect(() => decodeEvent(line, { file: 'history', line: 1 })).toThrow(/is not a history event/);
 });
 
 it('a stored note keeps its excuse', () => {

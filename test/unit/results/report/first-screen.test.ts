@@ -51,7 +51,7 @@ describe('the end of a campaign on the terminal', () => {
       expect.stringMatching(/^Tested: \d+ operations/),
       'not checked: idle in 1 of 2 runs',
       expect.stringMatching(/^Report: \S+\/campaign\.html$/),
-      '  It lists 2 things that this campaign could not test.',
+      '  The report lists 2 things that this campaign could not test.',
     ]);
   });
 
@@ -66,7 +66,7 @@ describe('the end of a campaign on the terminal', () => {
     ];
     expect(screenOf({ ...VALID, runs: [{ ...run, ...tested }], varied }).slice(0, 3)).toEqual([
       'valid: no violation in 3 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
-      '1 of them was unknown (1 with too little evidence). The verdict is based on the other 2.',
+      '1 of them was unknown (1 with too little evidence). The verdict is based on the 2 valid runs.',
       'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. Assay checked 10,000 steps of the nodes against the specification.',
     ]);
   });

@@ -124,7 +124,7 @@ describe('checkTraceFiles', () => {
     const text = withoutDurability.map((event) => `${JSON.stringify(event)}\n`).join('');
     const { verdict, notes } = await check([write(`${text}{"kind":"tra`)]);
     expect(verdict).toBe('valid');
-    expect(notes.join()).toMatch(/line \d+, the last of .* is cut off/);
+    expect(notes.join()).toMatch(/the last line of .* \(line \d+\) is cut off/);
     expect((await check([write(text)], 4)).checks[0]?.summary).toMatch(/n4 recorded nothing|Not steps/);
   });
 
@@ -142,8 +142,10 @@ describe('checkTraceFiles', () => {
   it('rejects a file that is named twice, a mix of formats, and a file that is no trace, and names the place', async () => {
     const [ours, etcd] = [lines(withoutDurability), lines(asEtcd(trace))];
     await expect(check([ours, `${folder}/./${ours.slice(folder.length + 1)}`])).rejects.toThrow('is named twice');
-    await expect(check([ours, etcd])).rejects.toThrow(`${etcd}, line 1 is an event of etcd-io/raft among`);
-    await expect(check([etcd, ours])).rejects.toThrow(`${ours}, line 1 is a line of assay-trace/1 among`);
+    await expect(check([ours, etcd])).rejects.toThrow(`${etcd}, line 1 is an event of etcd-io/raft, but earlier lines`);
+    await expect(check([etcd, ours])).rejects.toThrow(
+      `${ours}, line 1 has the format assay-trace/1, but earlier lines`,
+    );
     const text = write('Raft.\nLater.\n');
     await expect(check([text])).rejects.toMatchObject({
       code: 'bad-file',

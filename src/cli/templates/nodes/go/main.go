@@ -1,6 +1,6 @@
 // A key-value store that speaks Maelstrom's protocol: one JSON message on each line of stdin and stdout.
 //
-// Each node keeps its own values and tells no other node. So one node is linearizable, and several are not.
+// Each node keeps its own values and tells no other node. So only a single-node cluster is linearizable.
 package main
 
 import (

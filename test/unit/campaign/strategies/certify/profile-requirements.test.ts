@@ -27,7 +27,7 @@ describe('the coverage of a campaign', () => {
     const guards = [reached('told', 1), reached('never told', 0)].map((each) => ({ ...each, guard: true }));
     expect(campaignEvidence('quick', reachOf([...guards, reached('no guard', 0)]))).toEqual({
       verdict: 'valid',
-      summary: expect.stringMatching(/ Guards that no traitor reached: never told\.$/),
+      summary: expect.stringMatching(/ Defences against traitors that were never triggered: never told\.$/),
     });
   });
 
@@ -48,7 +48,7 @@ describe('the coverage of a campaign', () => {
     expect(reachOf([], [])).toBeUndefined();
     const { verdict, summary } = campaignEvidence('thorough', undefined);
     expect(verdict).toBe('valid');
-    expect(summary).toBe('No run recorded a trace, so the states that its nodes reached are not known.');
+    expect(summary).toBe('No run recorded a trace, so Assay does not know which states the nodes reached.');
   });
 
   it('counts an action and a state of the same name separately', () => {
@@ -72,7 +72,8 @@ describe('the evidence of a campaign', () => {
   it('is sufficient if the runs reached all that any profile requires', () => {
     expect(campaignEvidence('thorough', without())).toEqual({
       verdict: 'valid',
-      summary: 'The runs reached 3 of 4 actions, outcomes and states, including all that any profile requires.',
+      summary:
+        'The runs reached 3 of 4 actions, outcomes and states, including everything that the strictest profile requires.',
     });
   });
 

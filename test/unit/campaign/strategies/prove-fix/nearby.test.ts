@@ -45,7 +45,9 @@ describe('a proof by other timings', () => {
   it('gives each failure its own result, and counts no try of the old build as a violation', async () => {
     const fixesA: Behaviour = ({ tries }) => ({ outcome: tries?.rule === 'A' ? 'passed' : 'failed' });
     const both = await proveFix(planOf('B', 'A'), await environmentOf(fixesA));
-    expect(resultOf(both)).toMatch(/^invalid: B is still there.*\nA is gone, .* it occurred in 4 of 8 attempts/);
+    expect(resultOf(both)).toMatch(
+      /^invalid: B is still there.*\nA is gone, .* the failure occurred in 4 of 8 attempts/,
+    );
     expect(resultOf(await proveFix(planOf('A'), await environmentOf(fixesA)))).toMatch(/^valid: A is gone/);
   });
 

@@ -130,11 +130,15 @@ describe('the format of traces', () => {
 
   it('cannot be mixed with the format of etcd-io/raft', () => {
     const ours = '{"kind":"trace","node":"a","name":"BecomeLeader","term":1}';
-    expect(() => read(ours, etcd('Ready', '1', 1))).toThrow(/line 2 is an event of etcd-io\/raft among lines of/);
-    expect(() => read(etcd('Ready', '1', 1), ours)).toThrow(
-      /line 2 is a line of assay-trace\/1 among events of etcd-io/,
+    expect(() => read(ours, etcd('Ready', '1', 1))).toThrow(
+      /line 2 is an event of etcd-io\/raft, but earlier lines have the format/,
     );
-    expect(() => read('{"kind":"header","format":"assay-trace/1"}', etcd('Ready', '1', 1))).toThrow(/line 2 .* among/);
+    expect(() => read(etcd('Ready', '1', 1), ours)).toThrow(
+      /line 2 has the format assay-trace\/1, but earlier lines are events of etcd-io/,
+    );
+    expect(() => read('{"kind":"header","format":"assay-trace/1"}', etcd('Ready', '1', 1))).toThrow(
+      /line 2 .* but earlier lines/,
+    );
   });
 
   it('skips other events of Assay and empty lines, and rejects everything else', () => {
