@@ -22,7 +22,7 @@ export function checked(given: AnySpecification, name: string, size: number): An
   demandPlurals(given, 'the specification', ['action', 'handler', 'invariant', 'stepInvariant', 'nodeField']);
   demand(
     Array.isArray(nodes) && nodes.length === size,
-    `initial.nodes must list as many nodes as bounds.nodes says: ${size}, not ${nodes?.length ?? 0}`,
+    `initial.nodes must have the length ${size}, to match bounds.nodes, but has the length ${nodes?.length ?? 0}`,
   );
   demand(
     [...nodes].every((node) => typeof node === 'object' && !Array.isArray(node)),
@@ -105,7 +105,10 @@ function checkedAction(action: Action<unknown, Addressed, unknown>, size: number
 
 function checkedStep<Kind extends Transition<unknown, Addressed, unknown>>(rule: Kind, size: number): Kind {
   const { name, guards, conditions = [], on = [] } = rule as Kind & { conditions?: Kind['guards']; on?: unknown };
-  demand(name !== 'Send' && name !== 'Receive', `no step can be called ${name}: in a trace, that is a message`);
+  demand(
+    name !== 'Send' && name !== 'Receive',
+    `no step can be called ${name}: traces use that name for messages. Rename the step`,
+  );
   demandPlurals(rule, name, ['guard', 'choice']);
   demand(Array.isArray(guards), `the guards of ${name} must be a list`);
   demand(Array.isArray(on), `"on" of ${name} must be a list of message types`);

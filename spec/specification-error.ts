@@ -17,7 +17,7 @@ export class SpecificationError extends Error {
     const text = thrown instanceof Error ? thrown.message : String(thrown);
     const what =
       thrown instanceof TypeError && FROZEN.test(text)
-        ? 'changes a value in place, which other states share. Assign a new one: node.votes = [...node.votes, vote]'
+        ? 'changes a value in place, but other states share that value. Assign a new value: node.votes = [...node.votes, vote]'
         : `threw: ${text}`;
     return new SpecificationError(`${part}${sourceOf(thrown)} ${what}`, { cause: thrown });
   }

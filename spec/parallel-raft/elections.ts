@@ -90,7 +90,7 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
       { name: 'IsMerging', statement: 'The node has merged logs.', holds: ({ state }) => state === 'Merging' },
       {
         name: 'MergeIsExecuted',
-        statement: 'Its merged log is committed and executed.',
+        statement: 'The merged log of the node is committed and executed.',
         holds: ({ executed, mergedTo }) => executed.to >= mergedTo || defect === 'serves-before-merge',
         allows: ({ mergedTo }) => `to serve once its merged log, which ends at ${mergedTo}, is committed and executed`,
       },
@@ -132,9 +132,9 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
     guards: [
       {
         name: 'IsLater',
-        statement: 'The message is of a later term.',
+        statement: 'The message has a later term than the node.',
         holds: ({ currentTerm }, { term }) => term > currentTerm,
-        allows: () => 'only to enter the later term of a message',
+        allows: () => 'only to enter a later term that it saw in a message',
       },
     ],
     effect: (node, { term }) => Object.assign(node, FOLLOWER, { currentTerm: term, votedFor: null }),
@@ -143,7 +143,8 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
   const handleAskForVote: Handles<AskForVote> = {
     name: 'HandleAskForVote',
     section: 'Raft §5.2, CE',
-    statement: 'A node grants its vote. It sends its entries along if both logs continue the same merged log.',
+    statement:
+      'A node grants its vote. It also sends its entries if it has adopted the same merged log as the candidate.',
     on: ['AskForVote'],
     guards: [
       IN_TERM,
@@ -155,13 +156,14 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
       },
       {
         name: 'MayLead',
-        statement: 'The candidate has a later merged log, or the same one and all entries that the node has dropped.',
+        statement:
+          'The candidate has a later merged log than the node. Or both have the same merged log, and the candidate has every entry that the node has dropped.',
         holds: ({ mergeTerm, log }, ask) =>
           ask.mergeTerm > mergeTerm ||
           (ask.mergeTerm === mergeTerm && ask.completeTo >= firstKnown(log) - 1) ||
           defect === 'elects-stale-logs',
         allows: ({ mergeTerm }, ask) =>
-          `to vote for a candidate that is up to date with the merged log of term ${mergeTerm}, not for one with the merged log of term ${ask.mergeTerm} and entries up to ${ask.completeTo}`,
+          `to vote for a candidate that is up to date with the merged log of term ${mergeTerm}; this candidate had the merged log of term ${ask.mergeTerm} and entries up to ${ask.completeTo}`,
       },
     ],
     effect(node, { from, term, mergeTerm, completeTo }, { self, sends }) {

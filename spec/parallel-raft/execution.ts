@@ -64,7 +64,7 @@ export function execution({ window, restarts = 0, features = [], defect }: Setti
         statement: 'The node has executed all entries up to the index of the snapshot, and no others.',
         holds: ({ executed }, { index }) => index === executed.to && executed.beyond.length === 0,
         allows: ({ executed }) =>
-          `to take a snapshot of what it has executed (${indexesInWords(executed)}) only if that has no holes`,
+          `to take a snapshot only if there are no holes between its executed entries; it had executed ${indexesInWords(executed)}`,
       },
     ],
     effect(node, { index, dropsTo }) {
@@ -96,12 +96,12 @@ export function execution({ window, restarts = 0, features = [], defect }: Setti
       },
       {
         name: 'KeepsEntries',
-        statement: 'The node still has the entries of its last report, or a later merged log.',
+        statement: 'The node still has the entries that it last acknowledged, or has a later merged log.',
         holds: (_node, { recovered, report }) =>
           recovered.mergeTerm > report.term ||
           (recovered.mergeTerm === report.term && firstMissing(held(recovered), report.held) === undefined),
         allows: (_node, { report }) =>
-          `to start with entries ${indexesInWords(report.held)} of the log of term ${report.term}`,
+          `to start with entries ${indexesInWords(report.held)} from the log of term ${report.term}`,
       },
     ],
     effect(node, { recovered }) {

@@ -19,7 +19,8 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
   const handleSendLog: Handles<SendLog> = {
     name: 'HandleSendLog',
     section: '§4.3',
-    statement: 'A follower replaces the entries that it has not executed with the log of its leader, and reports that.',
+    statement:
+      'A follower replaces the entries that it has not executed with the log of its leader, and acknowledges the new log.',
     on: ['SendLog'],
     guards: [
       IN_TERM,
@@ -27,10 +28,11 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
       {
         name: 'NeedsLog',
         statement:
-          'The snapshot is ahead of the node, or the log is of a new term and begins within what it has executed.',
+          'The received snapshot is ahead of the node. Or the received log is from a new term, and leaves no gap after the entries that the node has executed.',
         holds: ({ mergeTerm, executed }, { term, first, snapshot }) =>
           (snapshot?.length ?? 0) > executed.to || (term !== mergeTerm && first <= executed.to + 1),
-        allows: ({ executed }) => `to adopt a new log from index ${executed.to + 1} on, or a snapshot that includes it`,
+        allows: ({ executed }) =>
+          `to adopt a new log from index ${executed.to + 1} on, or a snapshot that includes that index`,
       },
     ],
     effect(node, { from, term, snapshot, entries }, { self, before, sends }) {

@@ -27,12 +27,12 @@ export const INVARIANTS: readonly Invariant<Node, Shared>[] = [
   {
     name: 'MergedByMajority',
     section: '§4.3',
-    statement: 'A majority has adopted the merged log of a leader, or a later one.',
+    statement: 'A majority has adopted the merged log of a leader, or a later merged log.',
     violation({ nodes }) {
       for (const [place, { state, currentTerm }] of nodes.entries()) {
         const adopters = nodes.filter(({ mergeTerm }) => mergeTerm >= currentTerm).length;
         if (state !== 'Leader' || isMajority(adopters, nodes.length)) continue;
-        return `${nodeName(place)} leads term ${currentTerm}, whose merged log is on ${adopters} of ${nodes.length} nodes`;
+        return `${nodeName(place)} leads term ${currentTerm}, but its merged log is on only ${adopters} of ${nodes.length} nodes`;
       }
       return undefined;
     },
@@ -66,7 +66,8 @@ export const STEP_INVARIANTS: readonly StepInvariant<Node, Message>[] = [
   {
     name: 'NoGhosts',
     section: 'CE',
-    statement: 'An entry that was left out of a merged log is in no later one, even if a node still has it.',
+    statement:
+      'An entry that was left out of a merged log never appears in a later merged log, even if a node still has the entry.',
     violation({ state, log, mergeTerm }, after, self) {
       if (state !== 'Candidate' || !isElected(after)) return undefined;
       // Look for an entry of an older term beyond the candidate's own log. The candidate had the whole previous merged

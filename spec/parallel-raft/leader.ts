@@ -45,7 +45,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       },
       {
         name: 'ListsConflicts',
-        statement: 'The entry lists each entry in its window that touches one of its keys, or whose keys are unknown.',
+        statement:
+          'The new entry lists its conflicts: all entries in its look-behind window that share a key with it or have unknown keys.',
         holds: (node, entry) => unlisted(node, entry).length === 0,
         allows: (node, entry) =>
           `to add entry ${entry.index} and list its conflict with entry ${unlisted(node, entry)[0]}`,
@@ -86,7 +87,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       IN_TERM,
       {
         name: 'SendsOwnEntries',
-        statement: 'The entries are in its log.',
+        statement: 'The node sends only entries that are in its log.',
         holds: (node, news) => foreign(node, news) === undefined,
         allows(node, news) {
           const { index } = foreign(node, news) as Entry;
@@ -95,7 +96,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       },
       {
         name: 'SendsWholeLog',
-        statement: "A log is sent without holes up to its end, and any snapshot before it is the node's own.",
+        statement:
+          "The node sends its log up to the last entry, without holes. A snapshot that is sent with the log is the node's own snapshot.",
         holds: ({ log, snapshotIndex }, news) =>
           news.type !== 'SendLog' ||
           (news.first + news.entries.length === log.length + 1 &&
@@ -105,7 +107,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       },
       {
         name: 'TellsOnlyCommits',
-        statement: 'The node knows that the entries that it announces as committed are committed.',
+        statement: 'The node announces an entry as committed only if it knows that the entry is committed.',
         holds: ({ committed }, news) => firstMissing(committed, news.committed) === undefined,
         allows: ({ committed }) => `to announce as committed: ${indexesInWords(committed)}`,
       },
@@ -125,7 +127,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       IS_ELECTED,
       {
         name: 'MajorityHasIt',
-        statement: 'The node and the followers that have reported the entry in this term are a majority.',
+        statement:
+          'A majority has the entry, counting the node itself and the followers that acknowledged the entry in this term.',
         holds: (node, index) => isMajority(holders(node, index), nodes),
         allows: (node, index) =>
           `to commit entry ${index} once a majority has it, not ${holders(node, index)} of ${nodes}`,

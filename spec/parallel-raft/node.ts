@@ -73,12 +73,12 @@ export const HAS_ADOPTED: Guard<Node, unknown> = {
   name: 'HasAdopted',
   statement: 'The node is a follower that has adopted the merged log of its term.',
   holds: ({ state, mergeTerm, currentTerm }) => state === 'Follower' && mergeTerm === currentTerm,
-  allows: ({ currentTerm }) => `to do so only as a follower with the merged log of term ${currentTerm}`,
+  allows: ({ currentTerm }) => `to take this step only as a follower with the merged log of term ${currentTerm}`,
 };
 
 export const IN_TERM: Guard<Node, { readonly term: number }> = {
   name: 'InTerm',
-  statement: 'The message is of the current term of the node.',
+  statement: 'The message and the node have the same term.',
   holds: ({ currentTerm }, { term }) => term === currentTerm,
-  allows: ({ currentTerm }) => `to do so only with a message of term ${currentTerm}`,
+  allows: ({ currentTerm }) => `to take this step only with a message of term ${currentTerm}`,
 };

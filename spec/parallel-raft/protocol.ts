@@ -4,8 +4,8 @@ import { parallelRaft } from './parallel-raft.js';
 
 export default {
   features: {
-    snapshots: { statement: 'nodes take snapshots, and a leader sends its own to followers' },
-    'step-downs': { statement: 'nodes step down by themselves, and tell others their terms in rejections' },
+    snapshots: { statement: 'nodes take snapshots, and a leader sends its snapshot to followers' },
+    'step-downs': { statement: 'nodes step down by themselves, and include their term when they reject a request' },
   },
   defects: DEFECTS,
   leastNodes: 1,

@@ -22,16 +22,16 @@ export function viewChangeAction(setting: Setting): PbftAction<{ readonly view: 
     guards: [
       {
         name: 'IsLater',
-        statement: "The view is after the replica's own.",
+        statement: "The requested view is later than the replica's current view.",
         holds: (node, { view }) => view > node.view,
         allows: ({ view }) => `only views after ${view}`,
       },
       {
         name: 'NextOrJoined',
-        statement: 'It is the next view, or f+1 others have asked for it or for later ones.',
+        statement: 'The requested view is the next view, or f+1 other replicas have asked for at least that view.',
         holds: (node, { view }) => view === node.view + 1 || isAskedFor(setting, node.viewChanges, view),
         allows: ({ view }) =>
-          `only view ${view + 1}, or a later one for which it received ${quorums.weak} VIEW-CHANGEs`,
+          `only view ${view + 1}, or a later view for which it received ${quorums.weak} VIEW-CHANGEs`,
       },
     ],
     effect: (node, { view }, step) => leave(setting, node, view, step),
@@ -58,12 +58,13 @@ export function viewChangeHandler(setting: Setting): PbftHandler<ViewChangeMessa
     guards: [
       {
         name: 'IsValid',
-        statement: 'Its certificates prove its content.',
+        statement: 'The certificates in the VIEW-CHANGE prove what it claims.',
         holds: (_, { content }) => certificateProblem(setting, content) === undefined,
       },
       {
         name: 'IsOfUse',
-        statement: 'It is for a later view, or for the one that the replica has yet to begin as its primary.',
+        statement:
+          'The VIEW-CHANGE is for a later view, or for a view that this replica is waiting to begin as primary.',
         holds: (node, { content }, self) =>
           content.view > node.view ||
           (content.view === node.view && !node.active && self === primaryIn(setting, node.view)) ||
@@ -71,7 +72,7 @@ export function viewChangeHandler(setting: Setting): PbftHandler<ViewChangeMessa
       },
       {
         name: 'IsNew',
-        statement: 'The replica has neither this VIEW-CHANGE nor a quorum for its view.',
+        statement: 'The replica has not counted this VIEW-CHANGE yet, and still lacks a quorum for the requested view.',
         holds: (node, { content }) =>
           lacks(setting, node, content) || joined(node, content) !== undefined || goesBack(node, content),
       },

@@ -99,7 +99,7 @@ export function checkpointRules(setting: Setting): CheckpointRules {
   const label = ({ sequence }: CheckpointOf): string => `for checkpoint ${sequence}`;
   const isAboveLow = {
     name: 'AboveLow',
-    statement: 'The checkpoint is after the stable one.',
+    statement: 'The checkpoint is later than the stable checkpoint.',
     holds: ({ low }: Replica, { sequence }: CheckpointOf) => sequence > low,
     allows: ({ low }: Replica) => `only checkpoints above ${low}`,
   };
@@ -135,7 +135,7 @@ export function checkpointRules(setting: Setting): CheckpointRules {
             signersOf(node, checkpoint, self, bounds.stepwise).filter((each) => checkpoint.by?.includes(each) ?? true),
           ) ||
           (defect === 'stable-by-itself' && votersOf(node, checkpoint).includes(self)),
-        allows: () => `to declare it stable only with CHECKPOINTs from ${quorums.quorum} replicas`,
+        allows: () => `to declare the checkpoint stable only with CHECKPOINTs from ${quorums.quorum} replicas`,
       },
     ],
     effect: stabilize,
@@ -166,7 +166,7 @@ export function checkpointRules(setting: Setting): CheckpointRules {
       },
       {
         name: 'IsDue',
-        statement: 'The sequence number is a multiple of K.',
+        statement: 'The sequence number is a multiple of the checkpoint interval K.',
         holds: (_, { sequence }) => sequence % bounds.interval === 0,
         allows: () => `a checkpoint only after every ${bounds.interval} sequence numbers`,
       },
@@ -202,7 +202,8 @@ export function checkpointRules(setting: Setting): CheckpointRules {
       },
       {
         name: 'IsSigned',
-        statement: 'A quorum has signed this checkpoint. The replica itself may have done so before a restart.',
+        statement:
+          'A quorum has signed this checkpoint. The quorum may include the replica itself, if it signed before a restart.',
         holds: (node, checkpoint, self) =>
           isStable(
             setting,

@@ -6,9 +6,11 @@ export const PBFT_FEATURES = {
   },
   stepwise: {
     statement:
-      'each consequence of a message is a separate step, as in a real replica, which prepares, commits, takes a checkpoint or fetches a state later',
+      'a replica prepares, commits, takes a checkpoint or fetches a state in a separate step after it receives a message, as real replicas do',
   },
-  macs: { statement: 'MACs replace signatures, so a VIEW-CHANGE only claims what prepared (thesis §3.2.4)' },
+  macs: {
+    statement: 'MACs replace signatures, so a VIEW-CHANGE lists the prepared requests without proof (thesis §3.2.4)',
+  },
 } as const;
 
 type PbftFeature = keyof typeof PBFT_FEATURES;
@@ -29,7 +31,7 @@ export const DEFECTS = {
     statement: 'a replica executes a committed request before the earlier ones (against §4.2)',
   },
   'executes-requests-twice': {
-    statement: 'a replica executes a request twice if it has two sequence numbers (against §4.1)',
+    statement: 'a replica executes a request twice if the request was assigned two sequence numbers (against §4.1)',
   },
   'client-trusts-f-replies': { statement: 'a client accepts a result that only f replicas sent (against §4.1)' },
   'believes-f-decisions': {
@@ -38,9 +40,9 @@ export const DEFECTS = {
   },
   'stable-by-itself': { statement: 'a replica treats its own checkpoint as stable, without a quorum (against §4.3)' },
   'discards-at-checkpoint': {
-    statement: 'a replica discards what prepared before a checkpoint that is not stable yet (against §4.3)',
+    statement: 'a replica discards prepared requests below a checkpoint that is not stable yet (against §4.3)',
   },
-  'drops-prepared': { statement: 'a VIEW-CHANGE omits everything that prepared (against §4.4)' },
+  'drops-prepared': { statement: 'a VIEW-CHANGE omits all prepared requests (against §4.4)' },
   'unproved-certificates': {
     statement: 'replicas do not verify the signatures in the certificates of a VIEW-CHANGE (against §4.4)',
   },
@@ -55,7 +57,7 @@ export const DEFECTS = {
     statement: 'a backup does not check that the pre-prepares of a new view follow from VIEW-CHANGEs (against §4.4)',
   },
   'votes-after-view-change': {
-    statement: 'a replica continues to vote in a view after its VIEW-CHANGE for the next one (against §4.4)',
+    statement: 'a replica continues to vote in a view after its VIEW-CHANGE for the next view (against §4.4)',
   },
   'forgets-votes': { statement: 'a replica forgets its votes in a restart (against thesis §4.1); needs --restarts' },
   'view-goes-back': { statement: 'a replica enters views that are earlier than its own (against §4.4)' },

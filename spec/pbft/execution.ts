@@ -48,7 +48,7 @@ export function executeAction(setting: Setting, takeCheckpoint: PbftAction<Check
     name: 'Execute',
     section: '§4.2, §4.3',
     statement:
-      'A replica executes committed-local requests in the order of sequence numbers. The null request has no effect, nor has a request that it has executed before. After every K-th sequence number the replica multicasts a CHECKPOINT.',
+      'A replica executes committed-local requests in the order of sequence numbers. Null requests and repeated requests have no effect. After every K-th sequence number the replica multicasts a CHECKPOINT.',
     choices: ({ committed }) => committed,
     label: assignmentLabel,
     guards: [
@@ -66,7 +66,8 @@ export function executeAction(setting: Setting, takeCheckpoint: PbftAction<Check
       },
       {
         name: 'WholeBatch',
-        statement: 'The replica has the batch, perhaps from its disk, and executes or skips exactly its requests.',
+        statement:
+          'The replica has the batch, in memory or on disk. It executes or skips each request in the batch, and no other request.',
         holds(node, { digest, requests }) {
           if (requests === undefined) return true;
           const batch = batchOf(node, digest);
@@ -110,7 +111,7 @@ export function learnDecisionAction(setting: Setting): PbftAction<ReportedDecisi
     name: 'LearnDecision',
     section: '§4.2, Berger et al. 2021',
     statement:
-      'A replica in any view executes what f+1 others say they have executed: one of them is honest, so a quorum has committed it.',
+      'A replica in any view executes a request that f+1 other replicas report as executed. At least one of those replicas is honest, so a quorum has committed the request.',
     choices: (node, _, { decisions }) =>
       upTo(highWatermark(setting, node))
         .slice(node.low)
@@ -150,7 +151,7 @@ export const ACCEPT_BATCH: PbftAction<Omit<Batch, 'sequence'>> = {
   name: 'AcceptBatch',
   section: '§4.4',
   statement:
-    'Any replica may supply a missing batch that a new view proposes or that others have executed, because its digest proves the content.',
+    'A replica may lack a batch that a new view proposes or that others have executed. Any replica may supply the batch, because the digest proves its content.',
   guards: [
     {
       name: 'IsNeeded',

@@ -58,7 +58,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
       const [first, known] = [firstKnown(node.executed), entriesOf(node.executed)];
       const index = known.findIndex(({ sequence }, place) => sequence !== first + place);
       if (index >= 0)
-        return `${nodeName(self)} has executed sequence number ${known[index]?.sequence} in place ${first + index}`;
+        return `${nodeName(self)} has executed sequence number ${known[index]?.sequence} when ${first + index} was next`;
     }
     return undefined;
   });
@@ -77,7 +77,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
         ({ digest }) => typeof digest === 'number' && !setting.requests.includes(digest),
       );
       if (forged)
-        return `${nodeName(self)} accepted a request at sequence number ${forged.sequence} that no client signed`;
+        return `${nodeName(self)} accepted a request that no client signed, at sequence number ${forged.sequence}`;
     }
     return undefined;
   });
@@ -106,7 +106,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
             itemAt(other.prepared, sequence, (each) => each.digest === digest && each.view >= view),
         );
         if (holders.length >= weak) continue;
-        return `${nodeName(self)} committed sequence number ${sequence} in view ${view}, which has prepared at only ${holders.length} of the honest replicas`;
+        return `${nodeName(self)} committed sequence number ${sequence} in view ${view}, but the request has prepared at only ${holders.length} of the honest replicas`;
       }
     }
     return undefined;
@@ -123,7 +123,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
           const slot = itemAt(other.slots, sequence) ?? carriedAt(other, sequence);
           if (slot?.digest === digest) continue;
           const instead = slot === undefined ? 'nothing' : requestName(slot.digest);
-          return `${nodeName(self)} committed ${requestName(digest)} at sequence number ${sequence} in view ${view}, but ${nodeName(later)} entered view ${other.view} with ${instead} there`;
+          return `${nodeName(self)} committed ${requestName(digest)} at sequence number ${sequence} in view ${view}, but ${nodeName(later)} entered view ${other.view} with ${instead} at that sequence number`;
         }
       }
     }

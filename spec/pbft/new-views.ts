@@ -26,7 +26,8 @@ export interface Entry extends Beginning {
 export function mayEnter({ defect }: Setting): PbftGuard<{ readonly view: number }> {
   return {
     name: 'NotEnteredYet',
-    statement: "The view is after the replica's own, or is the one that it waits for.",
+    statement:
+      "The new view is later than the replica's current view, or is the view that the replica is waiting to enter.",
     holds: (node, { view }) => (view === node.view ? !node.active : view > node.view || defect === 'view-goes-back'),
     allows: ({ view, active }) => `only views after ${active ? view : view - 1}`,
   };
@@ -45,8 +46,8 @@ export function newViewGuards(setting: Setting): PbftGuard<Omit<Entry, 'minS'>>[
     allows: (_, told) => `only a valid NEW-VIEW; ${problemOf(setting, told as SignedNewView)}`,
   });
   return [
-    verifying('ValidViewChanges', 'It has valid VIEW-CHANGEs of a quorum for its view.', setProblem),
-    verifying('FollowsFromThem', 'Its pre-prepares follow from its VIEW-CHANGEs.', planProblem),
+    verifying('ValidViewChanges', 'The NEW-VIEW has valid VIEW-CHANGEs from a quorum for its view.', setProblem),
+    verifying('FollowsFromThem', 'The pre-prepares in the NEW-VIEW follow from its VIEW-CHANGEs.', planProblem),
   ];
 }
 
@@ -57,7 +58,7 @@ export function newViewAction(setting: Setting): PbftAction<Entry> {
     name: 'NewView',
     section: '§4.4',
     statement:
-      'Once the primary of a view has VIEW-CHANGEs from a quorum, it multicasts a NEW-VIEW with them and with a pre-prepare for each sequence number between their latest stable checkpoint and the last one that prepared.',
+      'Once the primary of a view has VIEW-CHANGEs from a quorum, it multicasts a NEW-VIEW. The NEW-VIEW contains those VIEW-CHANGEs, and a pre-prepare for each sequence number between the latest stable checkpoint and the last prepared request.',
     choices(node, self, facts) {
       const { view, active } = node;
       const own = collected(node, view);
@@ -73,7 +74,7 @@ export function newViewAction(setting: Setting): PbftAction<Entry> {
         name: 'HasViewChanges',
         statement: 'The primary has VIEW-CHANGEs of a quorum for this view.',
         holds: (node, { view }) => collected(node, view).length + bounds.traitors.length >= quorumForNewView(setting),
-        allows: () => `to begin it only with VIEW-CHANGEs from ${quorumForNewView(setting)} replicas`,
+        allows: () => `to begin the view only with VIEW-CHANGEs from ${quorumForNewView(setting)} replicas`,
       },
       ...newViewGuards(setting),
     ],

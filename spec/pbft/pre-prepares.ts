@@ -63,10 +63,11 @@ export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
     },
     {
       name: 'AsViewBegan',
-      statement: 'If the view began with a pre-prepare for this sequence number, it is this one.',
+      statement:
+        'If the view began with a pre-prepare for this sequence number, the replica accepts only that pre-prepare.',
       holds: (node, proposal) => (carriedAt(node, proposal.sequence) ?? proposal).digest === proposal.digest,
       allows: (node, { sequence }) =>
-        `only digest ${requestName(carriedAt(node, sequence)?.digest ?? null)}, with which view ${node.view} begins at that sequence number`,
+        `only digest ${requestName(carriedAt(node, sequence)?.digest ?? null)}, which the NEW-VIEW for view ${node.view} assigns to that sequence number`,
     },
   ];
 }
@@ -95,10 +96,10 @@ export function withAccepted(
 export function byPrimary(setting: Setting): PbftGuard<{ readonly view: number; readonly from?: number }> {
   return {
     name: 'ByPrimary',
-    statement: 'Its author is the primary of the view.',
+    statement: 'The pre-prepare comes from the primary of the view.',
     holds: (_, { view, from }, self) => (from ?? self) === primaryIn(setting, view),
     allows: (_, { view, from }, self) =>
-      `only one from ${nodeName(primaryIn(setting, view))}, the primary of view ${view}; this one is from ${nodeName(from ?? self)}`,
+      `only a pre-prepare from ${nodeName(primaryIn(setting, view))}, the primary of view ${view}; this one is from ${nodeName(from ?? self)}`,
   };
 }
 
@@ -159,7 +160,8 @@ export function prePrepareRules(setting: Setting): PrePrepareRules {
   const acceptCarried: PbftAction<Proposal> = {
     name: 'AcceptCarried',
     section: '§4.4',
-    statement: 'A replica accepts a pre-prepare with which its view began. A backup multicasts a PREPARE for it.',
+    statement:
+      'A replica accepts a pre-prepare from the NEW-VIEW that began its view. A backup multicasts a PREPARE for it.',
     choices: (node) => (beginningOf(node)?.prePrepares ?? []).map((carried) => ({ view: node.view, ...carried })),
     label: assignmentLabel,
     guards: [

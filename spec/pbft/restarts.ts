@@ -55,7 +55,7 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
       holds: (node, recovery) => defect === 'forgets-votes' || lost(node, recovery) === undefined,
       allows(node, recovery) {
         const { sequence, view, digest } = lost(node, recovery) as Certificate;
-        return `to start only with digest ${requestName(digest)} at sequence number ${sequence} ${votes} in view ${view} or later, because it had voted for that`;
+        return `to start with the vote that it had sent: digest ${requestName(digest)} at sequence number ${sequence}, ${votes} in view ${view} or later`;
       },
     };
   };
@@ -75,13 +75,13 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
     guards: [
       {
         name: 'KeepsView',
-        statement: 'Its view is not earlier than any that it has announced to others.',
+        statement: 'The replica restarts in the latest view that it has announced to others, or in a later view.',
         holds: (_, { found, told }) => found.view >= told.view,
         allows: (_, { told }) => `only view ${told.view} or a later one, because it had told others about that view`,
       },
       {
         name: 'HadEntered',
-        statement: 'It takes part only in a view that it had entered.',
+        statement: 'After a restart, the replica takes part only in a view that it had entered.',
         holds: ({ begun = [], starts }, { found }) =>
           bounds.trace === 'any' ||
           starts === 0 ||
@@ -91,13 +91,22 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
       },
       {
         name: 'KeepsCheckpoint',
-        statement: 'Its stable checkpoint is not earlier than any that it has announced to others.',
+        statement:
+          'The replica restarts with the latest stable checkpoint that it has announced to others, or with a later checkpoint.',
         holds: (_, { found, told }) => found.stable >= told.stable,
         allows: (_, { told }) =>
           `only checkpoint ${told.stable} or a later one, because it had told others about that checkpoint`,
       },
-      keeps('KeepsVotes', 'accepted', 'It still has each pre-prepare that it voted for, or one of a later view.'),
-      keeps('KeepsPrepared', 'prepared', 'It still has each certificate for which it sent a COMMIT, or a later one.'),
+      keeps(
+        'KeepsVotes',
+        'accepted',
+        'The replica still has each pre-prepare that it voted for, or a replacement from a later view.',
+      ),
+      keeps(
+        'KeepsPrepared',
+        'prepared',
+        'The replica still has each certificate for which it sent a COMMIT, or a replacement from a later view.',
+      ),
     ],
     effect(node, { found, told }, step) {
       const { view, active, stable, history, accepted, prepared } = found;

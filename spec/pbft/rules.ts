@@ -23,17 +23,18 @@ export const INVARIANT_RULES = {
   },
   PreparedUnique: {
     section: '§4.2',
-    statement: 'For each view and sequence number, only one digest can prepare, and no honest replica signs two.',
+    statement:
+      'For each view and sequence number, only one digest can prepare, and no honest replica signs two digests.',
   },
   CommittedImpliesPrepared: {
     section: '§4.2',
     statement:
-      'A request that is committed-local at an honest replica has prepared at f+1 honest ones, or their stable checkpoints cover it.',
+      'A request that is committed-local at an honest replica has prepared at f+1 honest replicas. A replica also counts if its stable checkpoint covers the request.',
   },
   NewViewJustified: {
     section: '§4.4, §4.5.1',
     statement:
-      'If a request is committed-local in a view, every later view that an honest replica enters begins with a pre-prepare for it, or with a stable checkpoint that covers it.',
+      'If a request is committed-local in a view, every later view that an honest replica enters begins with a pre-prepare for the request, or with a stable checkpoint that covers the request.',
   },
   NewViewRecomputable: {
     section: '§4.4',
@@ -56,12 +57,12 @@ export const INVARIANT_RULES = {
   NoVoteAfterViewChange: {
     section: '§4.4',
     statement:
-      'After its VIEW-CHANGE for a later view, an honest replica sends nothing in the earlier one. The VIEW-CHANGE lists everything that prepared above its stable checkpoint.',
+      'After its VIEW-CHANGE for a later view, an honest replica sends nothing in the earlier view. The VIEW-CHANGE lists everything that prepared above its stable checkpoint.',
   },
   WatermarksHold: {
     section: '§4.2, §4.3',
     statement:
-      'An honest replica accepts only sequence numbers between its watermarks and discards only those up to the low one. The watermarks never decrease.',
+      'An honest replica accepts only sequence numbers between its watermarks, and discards nothing above the low watermark. The watermarks never decrease.',
   },
 } as const satisfies Record<string, Omit<Rule, 'name'>>;
 

@@ -68,7 +68,8 @@ export function announceViewAction(setting: Setting): PbftAction<NewViewMessage>
       byPrimary(setting),
       {
         name: 'AsItBegan',
-        statement: 'It has the checkpoint and the pre-prepares with which the primary began its current view.',
+        statement:
+          'The NEW-VIEW has the checkpoint and the pre-prepares with which the primary began its current view.',
         holds(node, message) {
           const beginning = beginningOf(node);
           return node.active && (beginning ? beganWith(beginning, message) : hasRestarted(node));
@@ -80,7 +81,8 @@ export function announceViewAction(setting: Setting): PbftAction<NewViewMessage>
       },
       {
         name: 'OwnViewChange',
-        statement: 'If it has a VIEW-CHANGE of the primary, it is the one with which the primary left its view.',
+        statement:
+          'If the primary includes its own VIEW-CHANGE in the NEW-VIEW, it includes the VIEW-CHANGE that it made when it left its previous view.',
         holds(node, { viewChanges }, self) {
           const [own, told] = [beginningOf(node)?.own, viewChanges.find(({ replica }) => replica === self)];
           return told === undefined || hasRestarted(node) || (own !== undefined && isSameViewChange(own, told, false));
@@ -125,12 +127,12 @@ export function sendAgainAction(setting: Setting): PbftAction<PbftMessage> {
     const hasRole = (view: number, self: number): boolean => (self === primaryIn(setting, view)) === isPrimary;
     return {
       name,
-      statement: `A ${what} is from ${isPrimary ? 'the primary' : 'a backup'}, for what it has accepted.`,
+      statement: `A ${what} is sent only by ${isPrimary ? 'the primary' : 'a backup'}, and only for a request that the sender has accepted.`,
       holds: ({ accepted }, own, self) => hasRole(own.view, self) && isAmong(accepted, own),
       allows: (_, { view }, self) =>
         hasRole(view, self)
           ? 'only votes for what it had accepted at that sequence number and view'
-          : `no ${what} of ${nodeName(self)} in view ${view}, whose primary is ${nodeName(primaryIn(setting, view))}`,
+          : `no ${what} from ${nodeName(self)} in view ${view}, whose primary is ${nodeName(primaryIn(setting, view))}`,
     };
   };
   const hadEntered = (node: Replica, message: NewViewMessage): boolean => {
@@ -143,13 +145,13 @@ export function sendAgainAction(setting: Setting): PbftAction<PbftMessage> {
   return {
     name: 'SendAgain',
     section: 'thesis §4.5',
-    statement: 'At any time, a replica may send a message that its variables justify. That changes none of them.',
+    statement: 'At any time, a replica may send a message that its state justifies. Sending does not change the state.',
     guards: [
       sending('own', 'PrePrepare', vote('ProposesAccepted', 'pre-prepare', true)),
       sending('own', 'Prepare', vote('PreparesAccepted', 'PREPARE', false)),
       sending('own', 'Commit', {
         name: 'CommitsPrepared',
-        statement: 'A COMMIT is for what the replica has prepared.',
+        statement: 'A replica sends a COMMIT only for a request that it has prepared.',
         holds: ({ prepared }, own) => isAmong(prepared, own),
         allows: () => 'only votes for what it had prepared at that sequence number and view',
       }),
@@ -166,7 +168,7 @@ export function sendAgainAction(setting: Setting): PbftAction<PbftMessage> {
       }),
       sending('own', 'Decided', {
         name: 'ReportsExecuted',
-        statement: 'A DECIDED message is for what the replica has executed.',
+        statement: 'A replica sends a DECIDED message only for a request that it has executed.',
         holds: ({ executed }, { sequence, digest }) =>
           sequence < firstKnown(executed) || entryAt(executed, sequence)?.digest === digest,
         allows: () => 'only decisions that it had executed',
@@ -178,12 +180,12 @@ export function sendAgainAction(setting: Setting): PbftAction<PbftMessage> {
       }),
       sending('forwarded', 'NewView', {
         name: 'ForwardsEntered',
-        statement: 'A forwarded NEW-VIEW is one with which the replica entered a view.',
+        statement: 'A replica forwards a NEW-VIEW only if it entered a view with that NEW-VIEW.',
         ...ofItsViews,
       }),
       sending('forwarded', 'PrePrepare', {
         name: 'ForwardsAccepted',
-        statement: 'A forwarded pre-prepare is one that the replica has accepted.',
+        statement: 'A replica forwards only pre-prepares that it has accepted.',
         holds: ({ accepted }, proposal) => isAmong(accepted, proposal),
         allows: () => 'only pre-prepares that it had accepted',
       }),

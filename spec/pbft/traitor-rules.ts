@@ -23,7 +23,8 @@ export function traitorActions(setting: Setting, counting: readonly PbftAction[]
   const prePrepare: PbftAction<Proposal> = {
     name: 'TraitorPrePrepare',
     section: '§4.2',
-    statement: 'A backup accepts a pre-prepare of a primary that is a traitor and may send others a different one.',
+    statement:
+      'A backup accepts a pre-prepare from a primary that is a traitor. The traitor may send a different pre-prepare to other backups.',
     choices(node) {
       const view = votingView(setting, node);
       if (view === undefined || !isTraitor(setting, primaryIn(setting, node.view))) return [];
@@ -37,7 +38,7 @@ export function traitorActions(setting: Setting, counting: readonly PbftAction[]
   const votes: PbftAction<{ readonly action: PbftAction; readonly parameters: unknown }> = {
     name: 'TraitorVotes',
     section: '§4.2, §4.3',
-    statement: 'PREPAREs, COMMITs or CHECKPOINTs of traitors complete those that a replica has from honest ones.',
+    statement: 'Traitors send a replica the PREPAREs, COMMITs or CHECKPOINTs that it still needs for a quorum.',
     choices: (node, self, facts) =>
       counting.flatMap((action) =>
         (action.choices?.(node, self, facts) ?? []).map((parameters) => ({ action, parameters })),
@@ -46,7 +47,7 @@ export function traitorActions(setting: Setting, counting: readonly PbftAction[]
     guards: [
       {
         name: 'Complete',
-        statement: 'With the votes of all traitors, the replica has enough.',
+        statement: 'With the votes of all traitors, the replica has enough votes.',
         holds: (node, { action, parameters }, self) => !failedGuard(action.guards, node, parameters, self),
       },
     ],

@@ -74,7 +74,7 @@ function inPhase(name: string, phase: Slot['phase'], statement: string): PbftGua
     allows({ slots }, { sequence }) {
       const own = itemAt(slots, sequence)?.phase;
       if (own === undefined) return 'nothing, because it had accepted no pre-prepare at that sequence number';
-      return `nothing, because it had ${own === 'pre-prepared' ? 'not prepared' : `already ${own}`} this`;
+      return `nothing, because it had ${own === 'pre-prepared' ? 'not prepared' : `already ${own}`} this request`;
     },
   };
 }
@@ -126,7 +126,7 @@ export function voteRules(setting: Setting): VoteRules {
       ...[inView, isAccepted, sameDigest],
       {
         name: 'HasPrepares',
-        statement: 'The replica has matching PREPAREs from backups that form a quorum with the primary.',
+        statement: 'The replica has matching PREPAREs from enough backups to form a quorum, counting the primary.',
         holds: (node, request, self) => hasPrepares(node, request, self) || defect === 'commits-unprepared',
         allows: () => `to prepare only with PREPAREs from ${quorums.prepares} backups`,
       },

@@ -70,7 +70,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
       },
       {
         name: 'TermsInOrder',
-        statement: 'No entry follows one of a later term, which would happen if truncated entries came back.',
+        statement: 'Terms never decrease along the log. They could decrease if truncated entries came back.',
         holds: (_, { log }) => entriesOf(log).every(({ term }, place, all) => term >= (all[place - 1]?.term ?? 0)),
         allows: () => 'to start with a log whose terms never decrease',
       },
@@ -121,7 +121,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
       },
       {
         name: 'HasVotes',
-        statement: 'Each vote that the candidate counts was granted to it in this term, and they are a quorum.',
+        statement: 'Each vote that the candidate counts was granted to it in this term, and the votes form a quorum.',
         holds: (node, { voters }) =>
           voters.every((voter) => node.votesGranted.includes(voter)) &&
           decides(node, (server) => voters.includes(server), defect),
@@ -163,7 +163,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
         allows(node, _, self) {
           const agreed = agreedIndex(node, self, defect);
           return agreed > node.commitIndex && termAt(node.log, agreed) === node.currentTerm
-            ? `to advance its commit index to ${agreed}, up to which ${quorumInWords(node)} has the log on disk`
+            ? `to advance its commit index to ${agreed}, because ${quorumInWords(node)} has the log on disk up to that index`
             : `to keep its commit index: ${quorumInWords(node)} has the log on disk only up to index ${agreed}`;
         },
       },
@@ -208,13 +208,13 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
       CURRENT_TERM,
       {
         name: 'CommitIsOwn',
-        statement: 'The leader has committed what the message says is committed.',
+        statement: 'The leaderCommit in the message is not above the commit index of the leader.',
         holds: (node, { commitIndex }) => commitIndex <= node.commitIndex,
         allows: ({ commitIndex }) => `a leaderCommit of at most ${commitIndex}, its own commit index`,
       },
       {
         name: 'PreviousIsOwn',
-        statement: "The preceding entry is in the leader's log, with this term.",
+        statement: "The prevLogIndex and prevLogTerm in the message match an entry in the leader's log.",
         holds: ({ log }, { prevLogIndex: index, prevLogTerm }) =>
           index <= log.length && (termAt(log, index) === prevLogTerm || (index > 0 && index < firstKnown(log))),
         allows: ({ log }, { prevLogIndex: index }) =>
@@ -247,7 +247,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
 export const KEEPS_TERM_AND_VOTE: RaftAction<Pick<Persistent, 'currentTerm' | 'votedFor'>>['guards'] = [
   {
     name: 'KeepsTerm',
-    statement: 'The term is the one on disk, or a later one.',
+    statement: 'The term of the server is at least the term on its disk.',
     holds: (node, { currentTerm }) => currentTerm >= diskOf(node).currentTerm,
     allows: (node) => `to keep term ${diskOf(node).currentTerm}, which was on its disk`,
   },

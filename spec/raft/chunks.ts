@@ -61,7 +61,7 @@ export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecif
 
   const send: Change<InstallSnapshotRequest> = {
     choices: (requests) => requests.flatMap((request) => PIECES.map((piece) => ({ ...request, piece }))),
-    label: ({ to, piece }) => `to ${nodeName(to)}, the piece from ${piece?.offset}`,
+    label: ({ to, piece }) => `to ${nodeName(to)}, the piece at offset ${piece?.offset}`,
   };
   const install: Change<InstallSnapshotRequest> = {
     guards: [
@@ -90,12 +90,14 @@ export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecif
     changes: { SendSnapshot: send, InstallSnapshot: install, RejectSnapshot: reject },
     words: {
       node: ({ incoming }) => ({
-        incoming: incoming ? `${incoming.size} of the snapshot up to entry ${incoming.lastIncludedIndex}` : 'nothing',
+        incoming: incoming
+          ? `the snapshot up to entry ${incoming.lastIncludedIndex}, received up to offset ${incoming.size}`
+          : 'nothing',
       }),
       message(message) {
-        if (message.type === 'InstallSnapshotRequest') return `the piece from ${message.piece?.offset}`;
+        if (message.type === 'InstallSnapshotRequest') return `the piece at offset ${message.piece?.offset}`;
         if (message.type !== 'InstallSnapshotResponse' || message.wanted === undefined) return undefined;
-        return `asks for the snapshot up to entry ${message.wanted.index} from ${message.wanted.offset} on`;
+        return `asks for the snapshot up to entry ${message.wanted.index}, starting at offset ${message.wanted.offset}`;
       },
     },
   });

@@ -55,7 +55,7 @@ export const CHANGE_COMMITTED: RaftGuard = {
  */
 const COMMITTED_IN_TERM: RaftGuard<NewEntry> = {
   name: 'CommittedInTerm',
-  statement: 'The leader has committed an entry of its own term, or only ends joint consensus.',
+  statement: 'The leader has committed an entry of its own term, or the change only ends joint consensus.',
   holds: (node, { entry }) =>
     committedInTerm(node) || (entry.next === undefined && sameServers(node.next, entry.configuration)),
   allows: ({ commitIndex }) =>

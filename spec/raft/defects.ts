@@ -38,7 +38,7 @@ export const DEFECTS = {
     statement: 'a follower accepts entries without comparing the term of the preceding entry (against §5.3)',
   },
   'keeps-conflicting-entries': {
-    statement: 'a follower keeps an entry that conflicts with a new one, and drops the new one (against §5.3)',
+    statement: 'a follower keeps an entry that conflicts with a new entry, and drops the new entry (against §5.3)',
   },
   'leader-overwrites': {
     statement: 'a new leader drops entries that it does not know to be committed (against §5.3)',
@@ -90,7 +90,7 @@ export const DEFECTS = {
     with: 'snapshots',
   },
   'reads-leader-locally': {
-    statement: 'a leader answers reads without a round of messages (against thesis §6.4)',
+    statement: 'a leader answers reads without confirming its leadership with a quorum (against thesis §6.4)',
     of: 'reads',
   },
   'reads-before-term-commit': {
@@ -99,11 +99,12 @@ export const DEFECTS = {
     of: 'reads',
   },
   'counts-old-rounds': {
-    statement: 'a response to a message that was sent before a read began confirms the read (against thesis §6.4)',
+    statement:
+      'a leader confirms a read with responses to messages that it sent before the read began (against thesis §6.4)',
     of: 'reads',
   },
   'lease-without-drift-bound': {
-    statement: 'a lease is as long as an election timeout, although clocks differ (against thesis §6.4.1)',
+    statement: 'a lease is as long as an election timeout, although clocks drift (against thesis §6.4.1)',
     of: 'leases',
   },
   'lease-from-answer': {
@@ -128,7 +129,7 @@ export const DEFECTS = {
   'changes-before-term-commit': {
     without: 'CommittedInTerm',
     statement:
-      'a leader changes the configuration before it has committed an entry of its term (against the correction of 2015 to thesis §4.1)',
+      'a leader changes the configuration before it has committed an entry of its term (against the 2015 correction to thesis §4.1)',
     of: 'membership',
   },
   'changes-overlap': {
@@ -141,12 +142,14 @@ export const DEFECTS = {
     of: 'membership',
   },
   'uses-committed-configuration': {
-    statement: 'a server uses the latest configuration that it knows to be committed (against thesis §4.1)',
+    statement:
+      'a server uses the latest configuration that it knows to be committed, instead of the latest in its log (against thesis §4.1)',
     of: 'membership',
   },
   'snapshot-omits-configuration': {
     without: 'HasConfiguration',
-    statement: 'a snapshot does not record the configuration, so a server returns to the initial one (against §7)',
+    statement:
+      'a snapshot does not record the configuration, so a server returns to the initial configuration (against §7)',
     of: 'membership',
     with: 'snapshots',
   },
@@ -160,17 +163,17 @@ export const DEFECTS = {
     of: 'joint-consensus',
   },
   'learners-count': {
-    statement: 'a leader counts the votes and copies of learners (against thesis §4.2.1)',
+    statement: 'a leader counts learners toward election and commit quorums (against thesis §4.2.1)',
     of: 'learners',
   },
   'asks-server-behind': {
     without: 'HasWholeLog',
-    statement: 'a leader tells a server to campaign that lacks entries of its log (against thesis §3.10)',
+    statement: 'a leader tells a server to campaign before that server has caught up (against thesis §3.10)',
     of: 'transfer',
   },
   'votes-for-target-blindly': {
     statement:
-      'a server votes for a candidate that was told to campaign without comparing their logs (against thesis §3.10)',
+      'during a leadership transfer, a server votes for the candidate without comparing logs (against thesis §3.10)',
     of: 'transfer',
   },
   'serves-while-transferring': {

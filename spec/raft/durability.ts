@@ -42,7 +42,7 @@ export function durability(base: RaftSpecification, { bounds, defect }: Setting)
       ...KEEPS_TERM_AND_VOTE,
       {
         name: 'SyncsOwnState',
-        statement: 'The server has had the term, the vote and the entries that it syncs.',
+        statement: 'The server syncs only a term, a vote and entries that it has held in memory.',
         holds: (node, { currentTerm, votedFor, lastIndex }) =>
           lastIndex <= node.log.length &&
           (currentTerm < node.currentTerm ||

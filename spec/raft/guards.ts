@@ -9,7 +9,7 @@ export const IS_LEADER: RaftGuard = {
   name: 'IsLeader',
   statement: 'The server is the leader.',
   holds: ({ state }) => state === 'Leader',
-  allows: (node) => `to stay ${roleOf(node)}, and to leave this to the leader`,
+  allows: (node) => `to stay ${roleOf(node)}, because only the leader may take this step`,
 };
 
 export const IS_NOT_LEADER: RaftGuard = {

@@ -59,7 +59,7 @@ export function raftHandlers(defect: Defect | undefined): RaftHandler[] {
   const handleRequestVoteResponse: RaftHandler<RequestVoteResponse> = {
     name: 'HandleRequestVoteResponse',
     section: '§5.2',
-    statement: 'A server records who granted it a vote in its current term. Only a candidate uses this.',
+    statement: 'A server records who granted it a vote in its current term. Only a candidate uses these votes.',
     on: ['RequestVoteResponse'],
     guards: [CURRENT_TERM],
     effect(node, { from, voteGranted }) {
@@ -71,7 +71,7 @@ export function raftHandlers(defect: Defect | undefined): RaftHandler[] {
     name: 'AcceptAppendEntriesRequest',
     section: '§5.3',
     statement:
-      'A server follows the leader of its term. It drops conflicting entries, appends the entries that it lacks, and commits up to the last of them what the leader has committed.',
+      'A server follows the leader of its term. It drops conflicting entries and appends the entries that it lacks. It advances its commit index to leaderCommit, but not past the last entry in the message.',
     on: ['AppendEntriesRequest'],
     guards: [
       CURRENT_TERM,

@@ -19,14 +19,14 @@ export function jointConsensus(base: RaftSpecification, setting: Setting): RaftS
     name: 'EnterJointConsensus',
     section: '§6, thesis §4.3',
     statement:
-      'A leader appends a joint configuration, the old one and any new one, once it has committed the previous configuration and an entry of its own term. Decisions then need majorities of both.',
+      'Once a leader has committed the previous configuration and an entry of its own term, it may append a joint configuration. Decisions then need a majority of the old servers and a majority of the new servers.',
     ...change,
   };
 
   const leaveJoint: RaftAction = {
     name: 'LeaveJointConsensus',
     section: '§6, thesis §4.3',
-    statement: 'When the joint configuration is committed, a leader of any term appends the new one.',
+    statement: 'When the joint configuration is committed, a leader of any term appends the new configuration.',
     choices: (node) => (node.next ? [entryWith(node, { configuration: node.next, learners: node.learners })] : []),
     guards: change.guards.map((guard) => (guard === CHANGE_COMMITTED ? { ...guard, name: 'JointCommitted' } : guard)),
     effect: change.effect,

@@ -15,7 +15,7 @@ const IS_NO_LEARNER: RaftGuard = {
   statement: 'The server is not a learner, or the leader has told it to campaign.',
   holds: (node, _, self) => !node.learners?.includes(self) || isVoter(node, self) || node.toldToCampaign === true,
   allows: (node) =>
-    `to follow, because it is a learner; the latest configuration in its log is ${configurationInWords(node)}`,
+    `to stay a follower, because it is a learner; the latest configuration in its log is ${configurationInWords(node)}`,
 };
 
 /**
@@ -26,7 +26,8 @@ export function learners(base: RaftSpecification, setting: Setting): RaftSpecifi
   const addLearner: RaftAction = {
     name: 'AddLearner',
     section: 'thesis §4.2.1',
-    statement: 'A leader appends a configuration with one more learner, which gets entries but does not count.',
+    statement:
+      'A leader appends a configuration with one more learner, which gets entries but does not count toward a quorum.',
     ...changing(setting, ({ configuration, learners = [] }) =>
       range(0, setting.bounds.servers - 1)
         .filter((server) => !membersOf({ configuration, learners }).includes(server))

@@ -63,7 +63,7 @@ export function leases(base: RaftSpecification, setting: Setting): RaftSpecifica
     name: 'LeaseRead',
     section: 'thesis §6.4.1',
     statement:
-      'A leader answers a read at once while its lease lasts. The lease begins when it sends messages of its term that a majority then answers, and is valid only after the leader has committed an entry of its term.',
+      'A leader answers a read at once while its lease lasts. The lease begins when the leader sends a round of messages, provided that a majority answers them. The lease is valid only after the leader has committed an entry of its term.',
     // Read only when all committed entries are applied: the model acknowledges a value on commit, whereas a real server
     // waits until it is applied.
     choices: (node, _, { readsBegun = 0 }) =>
@@ -80,10 +80,10 @@ export function leases(base: RaftSpecification, setting: Setting): RaftSpecifica
       },
       {
         name: 'LeaseLasts',
-        statement: 'A quorum has answered messages that were sent less than the duration of a lease ago.',
+        statement: 'A quorum has answered messages that the leader sent within the last lease period.',
         holds: (node, _, self) => isQuorumOf(node, hasRenewed(node, self, lease)),
         allows: (node, _, self) =>
-          `to serve reads by its lease only while ${quorumInWords(node)} has answered a message that is younger than the lease, by its own clock; ${whoHad(node, hasRenewed(node, self, lease))}`,
+          `to serve reads by its lease only while ${quorumInWords(node)} has answered a message sent within the last lease period, by the leader's clock; ${whoHad(node, hasRenewed(node, self, lease))}`,
       },
     ],
     effect() {},
@@ -149,7 +149,7 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
   const tick: RaftAction = {
     name: 'Tick',
     section: 'thesis §6.4.1',
-    statement: 'A clock advances, but is never ahead of another one by more than the bound on drift.',
+    statement: 'A clock advances, but is never ahead of another clock by more than the maximum drift.',
     choices: ({ clock = 0 }, _, { clocks = [] }) => (clock < ticks && clock - Math.min(...clocks) < DRIFT ? [{}] : []),
     guards: [],
     effect(node) {

@@ -97,7 +97,7 @@ export function preVote(base: RaftSpecification, { bounds, defect }: Setting): R
   const ignoreVoteRequest: RaftHandler<RequestVoteRequest | PreVoteRequest> = {
     name: 'IgnoreVoteRequest',
     section: 'thesis §4.2.3',
-    statement: 'A leader, or a server that hears from one, may deny its vote without entering the later term.',
+    statement: 'A leader, or a server that hears from a leader, may deny its vote without entering the later term.',
     on: ['RequestVoteRequest', 'PreVoteRequest'],
     guards: [
       {
@@ -133,7 +133,8 @@ export function preVote(base: RaftSpecification, { bounds, defect }: Setting): R
     guards: [
       {
         name: 'TermHasBegun',
-        statement: 'The message neither asks for a pre-vote nor grants one: those have the term of a future election.',
+        statement:
+          'The message is not a pre-vote request or a granted pre-vote. Those messages carry the term of a future election.',
         holds: (_, message) =>
           message.type !== 'PreVoteRequest' && !(message.type === 'PreVoteResponse' && message.voteGranted),
       },

@@ -37,7 +37,7 @@ export function quorumInWords(node: Server): string {
 
 /** Lists the servers for which `has` is true, to end a sentence of a report: "n1, n3 had". */
 export function whoHad({ matchIndex }: Server, has: Has): string {
-  return `${names([...matchIndex.keys()].filter(has), 'none')} had`;
+  return `${names([...matchIndex.keys()].filter(has), 'none')} had answered`;
 }
 
 /**

@@ -65,7 +65,7 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
     name: 'ReadRequest',
     section: 'thesis §6.4',
     statement:
-      'A leader assigns its commitIndex to a read, or a later index if it has committed no entry of its term, and starts a round of messages.',
+      'A leader assigns an index to a read, and starts a round of messages. The read index is the commitIndex, or a later index if the leader has committed no entry of its term yet.',
     choices({ commitIndex: readIndex, round = 0 }, _, shared) {
       const { readsBegun: id = 0 } = shared;
       return id < most ? [{ id, readIndex, round: round + 1, mustSee: acknowledged(shared) }] : [];
@@ -74,20 +74,21 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
       IS_LEADER,
       {
         name: 'ReadsCommitted',
-        statement: 'The read waits for all that the leader has committed.',
+        statement: 'The read waits for every entry that the leader has committed.',
         holds: ({ commitIndex }, { readIndex }) => readIndex >= commitIndex,
         allows: ({ commitIndex }) => `to give the read at least index ${commitIndex}, its commit index`,
       },
       {
         name: 'ReadsOwnTerm',
-        statement: "The read waits for an entry of the leader's term, and so for all that earlier leaders committed.",
+        statement:
+          "The read waits for an entry of the leader's term, and therefore for every entry that earlier leaders committed.",
         holds: ({ log, currentTerm }, { readIndex }) =>
           readIndex > log.length || termAt(log, readIndex) === currentTerm,
         allows: ({ currentTerm }) => `to give the read at least the first index of its term ${currentTerm}`,
       },
       {
         name: 'NewRound',
-        statement: "No message of the read's round was sent before the read arrived.",
+        statement: 'The round of messages that confirms the read began after the read arrived.',
         holds: (node, { round }) => round > (node.round ?? 0),
         allows: ({ round }) =>
           `to give the read a later round than ${round}, because messages of that round left before the read arrived`,
@@ -107,9 +108,9 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
   const isConfirmed: readonly RaftGuard<{ readonly id: number }>[] = [
     {
       name: 'ReadWaits',
-      statement: 'The read arrived in this leadership, and was not answered yet.',
+      statement: 'The read arrived after the server last became leader, and has not been answered yet.',
       holds: (node, { id }) => waiting(node, id) !== undefined,
-      allows: (_, { id }) => `to serve only reads that are waiting; read ${id} is not`,
+      allows: (_, { id }) => `to serve only reads that are waiting; read ${id} is not waiting`,
     },
     {
       name: 'ReadIndexApplied',
@@ -119,7 +120,7 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
     },
     {
       name: 'RoundConfirmed',
-      statement: "A quorum has answered messages of the read's round or a later one.",
+      statement: "A quorum has answered messages of the read's round or of a later round.",
       holds: (node, { id }, self) => isQuorumOf(node, hasEchoed(node, self, waiting(node, id))),
       allows: (node, { id }, self) =>
         `to serve read ${id} only once ${quorumInWords(node)} has answered round ${waiting(node, id).round} or a later one; ${whoHad(node, hasEchoed(node, self, waiting(node, id)))}`,
@@ -134,7 +135,7 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
     name: 'ReadIndex',
     section: 'thesis §6.4',
     statement:
-      'A leader answers a read without the log when it has committed an entry of its term, a majority has answered messages sent after the read arrived, and every entry that was committed at that time is applied.',
+      'A leader answers a read without the log on three conditions. The leader has committed an entry of its term. A majority has answered messages sent after the read arrived. The leader has applied every entry that was committed when the read arrived.',
     choices: (node) => (node.reads ?? []).map(({ id }) => ({ id, index: appliedIndex(node) })),
     label: ({ id, index }) => `read ${id + 1} at index ${index}`,
     guards: [SERVES_APPLIED, ...(defect === 'reads-leader-locally' ? [] : isConfirmed)],

@@ -21,10 +21,10 @@ export interface RejoinVariables {
 
 const HAS_JOINED: RaftGuard = {
   name: 'HasJoined',
-  statement: 'A server that has lost its disk, and with it its votes, has received the entry that re-added it.',
+  statement: 'If the server has lost its disk, it has since received the entry that added it to the cluster again.',
   holds: ({ log, joinedIndex = 0 }) => log.length >= joinedIndex,
   allows: ({ joinedIndex }) =>
-    `to follow until it has index ${joinedIndex}, because it has lost its disk and with it its votes`,
+    `to stay a follower until it has index ${joinedIndex}, because it has lost its disk and no longer knows how it voted`,
 };
 
 /**
@@ -61,7 +61,7 @@ export function rejoin(base: RaftSpecification): RaftSpecification {
   };
   const fromPresentDisk: RaftGuard<Envelope & Stamp> = {
     name: 'FromPresentDisk',
-    statement: 'The message answers a request that the leader sent after it last added the sender.',
+    statement: 'The message answers a request that was sent after the follower was last added to the cluster.',
     holds: ({ countsFrom = always }, { from, sentAt }) =>
       sentAt === undefined || sentAt >= (countsFrom[from] as number),
   };

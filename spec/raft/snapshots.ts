@@ -96,7 +96,7 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
     guards: [
       {
         name: 'CoversMore',
-        statement: 'The snapshot covers more than the one before it.',
+        statement: 'The snapshot covers more entries than the previous snapshot.',
         holds: (node, { lastIncludedIndex }) => lastIncludedIndex > snapshotIndexOf(node),
         allows: (node) =>
           `to drop its log up to an index between ${snapshotIndexOf(node) + 1} and ${appliedIndex(node)}`,

@@ -5,7 +5,7 @@ import type { RaftSpecification } from './raft.js';
 const STEP_DOWN: RaftAction = {
   name: 'StepDown',
   section: 'thesis §6.2',
-  statement: 'A leader that no majority answers becomes a follower in its term.',
+  statement: 'A leader that gets no answers from a majority becomes a follower, in the same term.',
   guards: [IS_LEADER],
   effect(node) {
     node.state = 'Follower';

@@ -103,7 +103,7 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
         statement: "The receiver has acknowledged the leader's whole log.",
         holds: (node, { to }) => !lacksEntries(node, to),
         allows: ({ log, matchIndex }, { to }) =>
-          `to tell ${nodeName(to)} to campaign only once it has acknowledged index ${log.length}; it had acknowledged ${matchIndex[to]}`,
+          `to tell ${nodeName(to)} to campaign only once that node has acknowledged index ${log.length}; it had acknowledged ${matchIndex[to]}`,
       },
     ],
     effect(node, message, { sends }) {
@@ -135,7 +135,7 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
     name: 'HandleTimeoutNow',
     section: 'thesis §3.10',
     statement:
-      'A server that the leader of its term tells to campaign need not wait for an election timeout or for pre-votes.',
+      'When the current leader tells a server to campaign, the server need not wait for an election timeout or for pre-votes.',
     on: ['TimeoutNow'],
     guards: [TERM_ENTERED],
     conditions: [CURRENT_TERM],
@@ -204,10 +204,13 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
       {
         name: 'SuccessorHasWholeLog',
         section: 'thesis §3.10',
-        statement: "A leader tells only a server that has the leader's whole log to campaign.",
+        statement: "A leader tells a server to campaign only if that server has the leader's whole log.",
         violation(before, _, self, sent) {
           const early = sent.find((message) => message.type === 'TimeoutNow' && lacksEntries(before, message.to));
-          return early && `${nodeName(self)} told ${nodeName(early.to)} to campaign, which may lack entries`;
+          return (
+            early &&
+            `${nodeName(self)} told ${nodeName(early.to)} to campaign, although ${nodeName(early.to)} may lack entries`
+          );
         },
       },
     ],

@@ -187,7 +187,7 @@ class CrashChecker implements Checker {
           : []),
         ...(hasBadDisk && signalOf(crash) !== 'SIGSEGV'
           ? [
-              'This crash counts as a violation despite the disk fault, because Assay did not recognize it as a deliberate stop. A node that gets a disk error may stop, but it must report that error and must not fail with an error of the language runtime.',
+              'This crash counts as a violation despite the disk fault, because Assay did not recognize it as a deliberate stop. A node may stop after a disk error if it reports that error. A runtime error, such as a null dereference, is not a deliberate stop.',
             ]
           : []),
         log.length > 0 ? `Log of ${node}:\n${log.join('\n')}` : `${node} logged nothing.`,

@@ -15,3 +15,8 @@ export function showList(values: readonly Scalar[]): string {
   if (values.length <= 6) return `[${values.map(showValue).join(', ')}]`;
   return `[…, ${values.slice(-4).map(showValue).join(', ')}] (${values.length} values)`;
 }
+
+/** What a client read: "k1 = 2", or "2 from the counter" if the object has no key and is named by its type. */
+export function showRead(object: string, value: string | number): string {
+  return object.startsWith('the ') ? `${value} from ${object}` : `${object} = ${value}`;
+}

@@ -350,12 +350,12 @@ class StatusChecker implements StatusJudge {
     if (most && this.checksTerms && this.terms.size < 2) {
       const all = `${enumerated(most.nodes)} ${most.nodes.length === 2 ? 'both' : 'all'}`;
       warnings.push(
-        `${all} claimed to be ${leader} for ${formatDuration(most.us)}, and there are no ${pluralOf(term)} to tell which came first.`,
+        `${all} claimed to be ${leader} for ${formatDuration(most.us)}, and the nodes report no ${pluralOf(term)} that would show which claim is newer.`,
       );
     }
     if (counterRestarts > 0) {
       warnings.push(
-        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it decreased at such a change ${count(counterRestarts, 'time')}. Such a counter cannot show a loss of committed entries. Report a ${progress} that never decreases, or none.`,
+        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it decreased at such a change ${count(counterRestarts, 'time')}. Such a counter cannot show a loss of committed entries. Report a ${progress} that never decreases, or omit \`commitIndex\`.`,
       );
     }
     if (this.blanks.size > 0) {

@@ -143,7 +143,7 @@ class LeasedLocksChecker extends StepChecker {
     const acquiredUs = next.acquired.completion.timeUs;
     if (acquiredUs >= Math.min(holder.untilUs, holder.releaseUs)) return;
     const until = showTime(holder.untilUs);
-    const title = `acquired it with token ${next.token}, although the lease of token ${holder.token} was valid until at least ${until}`;
+    const title = `acquired the lock with token ${next.token}, although the lease of token ${holder.token} was valid until at least ${until}`;
     const steps = holder.renewed === holder.acquired ? [holder.acquired] : [holder.acquired, holder.renewed];
     this.report('two-holders', title, next.acquired, steps, [
       `The holder of token ${holder.token} had not released the lock, so two clients held it.`,

@@ -182,7 +182,7 @@ class RegistrationsChecker extends StepChecker {
       const limitMs = goneAfterMs(instance.ttlMs);
       if (invoke.timeUs > fromUs + usFromMs(limitMs)) {
         const since = formatDuration(invoke.timeUs - instance.renewedUs);
-        const title = `found ${name}, whose lease of ${formatDuration(usFromMs(instance.ttlMs))} was last renewed ${since} before`;
+        const title = `found ${name}, whose lease of ${formatDuration(usFromMs(instance.ttlMs))} was last renewed ${since} earlier`;
         this.blame(instance, 'outlived-lease', title, step, known, [
           `The cluster had been undisturbed since ${showTime(this.calm.sinceUs)}, so ${name} had to disappear within ${formatDuration(usFromMs(limitMs))}.`,
         ]);
@@ -205,7 +205,7 @@ class RegistrationsChecker extends StepChecker {
       missing,
       [lease.step],
       [
-        `No client had unregistered ${name}. Its lease was restarted at ${showTime(lease.step.invoke.timeUs)} or later.`,
+        `No client had unregistered ${name}. Its lease began or was renewed at ${showTime(lease.step.invoke.timeUs)} or later.`,
       ],
     );
   }

@@ -95,7 +95,7 @@ class WatchedEventsChecker extends StepChecker {
       verdict: doubt === undefined ? 'valid' : 'unknown',
       summary:
         doubt ??
-        `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} of ${count(written, 'write')} once, in order and without gaps.`,
+        `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} from ${count(written, 'write')}, each event once, in order and without gaps.`,
     });
   }
 
@@ -172,7 +172,7 @@ class WatchedEventsChecker extends StepChecker {
   private requireCompaction(compacted: number, from: number, step: Step): void {
     this.counts.compacted++;
     if (from < compacted && this.compactions.has(compacted)) return;
-    const title = `was told that revision ${from} is compacted up to revision ${compacted}, but it is not`;
+    const title = `was told that revision ${from} was removed by a compaction at revision ${compacted}, but ${from < compacted ? 'no client had requested that compaction' : `that compaction keeps revision ${from}`}`;
     this.report('false-compaction', title, step, []);
   }
 

@@ -109,7 +109,7 @@ class ReportChecker implements LinearizabilityChecker {
       ...this.skipped(),
       ...(leases.loose > 0
         ? [
-            `For ${count(leases.loose, 'lease')} whose grants and revokes have no clear order, Assay did not check whether the lease of a put existed.`,
+            `The grants and revokes of ${count(leases.loose, 'lease')} have no clear order. Where a put used such a lease, Assay did not check that the lease existed.`,
           ]
         : []),
     ];
@@ -134,7 +134,12 @@ class ReportChecker implements LinearizabilityChecker {
       return { ...base, verdict: 'unknown', summary: said(`${limitReached(decision.reason, scope)} ${open}`) };
     }
     if (operations.length === 0) {
-      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: 'Not checked: there are only watches.' };
+      return {
+        ...base,
+        verdict: 'valid',
+        caveat: 'not-judged',
+        summary: 'Not checked: the history contains only watches.',
+      };
     }
     if (acknowledged === 0) {
       return { ...base, verdict: 'unknown', summary: 'No operation was acknowledged, so there is nothing to check.' };

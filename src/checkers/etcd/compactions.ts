@@ -46,7 +46,7 @@ export function checkCompactions(
   const suspicious: Contradiction[] = [];
   for (const { operation, reason, binding } of refusals) {
     const asked = askedOf(operation);
-    const refused = `${who(operation)} was refused revision ${asked} as ${reason === 'future' ? 'a future one' : 'compacted'}`;
+    const refused = `${who(operation)} was told that revision ${asked} is ${reason === 'future' ? 'in the future' : 'compacted'}`;
     let wrong: Contradiction | undefined;
     if (reason === 'future') {
       const reached = order.reachedBy(asked);

@@ -15,7 +15,7 @@ export interface Delivery {
   readonly atUs: Micros;
   /** The watch's name in messages, such as "the watch of /pods/* from revision 7". */
   readonly watch: string;
-  /** What the watch received, such as "put(a, 1) of revision 9". */
+  /** What the watch received, such as "put(a, 1) at revision 9". */
   readonly what: string;
 }
 

@@ -94,7 +94,7 @@ export class Facts {
 
   /** Records a change of a key, witnessed by `by`. @throws Contradiction */
   changed(key: string, revision: number, put: boolean, value: StoredValue | undefined, by: Witness): Change {
-    const shown = () => `${saw(by)} ${changeText(key, put, value)} of revision ${revision}`;
+    const shown = () => `${saw(by)} ${changeText(key, put, value)} at revision ${revision}`;
     let change = this.of(key).byRevision.get(revision);
     if (change === undefined) {
       const maker = this.order.at(revision)?.maker;
@@ -106,8 +106,8 @@ export class Facts {
       const other = change.value?.by ?? change.by;
       const real = changeText(key, change.put, change.value?.is);
       const but = change.write
-        ? `${who(other)} made that revision with ${real}`
-        : `${saw(other)} ${real} of that revision`;
+        ? `${who(other)} created that revision with ${real}`
+        : `${saw(other)} ${real} at that revision`;
       throw new Contradiction(`${shown()}, but ${but}`, [other, by], { key });
     }
     if (value !== undefined) change.value ??= { is: value, by };
@@ -117,7 +117,7 @@ export class Facts {
   /** Notes that `by` found a key at a revision. @throws Contradiction */
   found({ key, value, revision, version }: EtcdFound, at: number, by: Witness): void {
     if (revision > at) {
-      const title = `${saw(by)} ${key} of revision ${revision} in the store of revision ${at}`;
+      const title = `${saw(by)} ${key} at revision ${at}, but with the later mod revision ${revision}`;
       throw new Contradiction(title, [by], { key });
     }
     const change = this.changed(key, revision, true, value, by);
@@ -127,7 +127,7 @@ export class Facts {
     change.version ??= { is: version, by };
     if (change.version.is === version) return;
     throw new Contradiction(
-      `${saw(by)} version ${version} of ${key} of revision ${revision}, but ${saw(change.version.by)} version ${change.version.is}`,
+      `${saw(by)} ${key} with version ${version}, but ${saw(change.version.by)} version ${change.version.is} for the same mod revision ${revision}`,
       [change.version.by, by],
       { key },
     );
@@ -151,7 +151,7 @@ export class Facts {
       facts.presences.sort(byRevision);
       for (const [index, { revision, value, seen, by, put }] of facts.changes.entries()) {
         const next = facts.changes[index + 1];
-        const held = `${key}${value ? `=${value.is}` : ''} of revision ${revision}`;
+        const held = `${key}${value ? `=${value.is}` : ''} (written at revision ${revision})`;
         if (next !== undefined && next.revision <= seen.at) {
           throw new Contradiction(
             `${saw(seen.by)} ${held} at revision ${seen.at}, but ${key} was ${next.put ? 'put again' : 'deleted'} at revision ${next.revision}`,
@@ -262,7 +262,7 @@ export class Facts {
     const { found, count } = result;
     if (wants === 'unclear') return;
     if (!isWellFormed(range, result)) {
-      const title = `the answer to ${who(by)} does not match its range: its keys, their order or their count are wrong`;
+      const title = `the answer to ${who(by)} does not match the requested range: the keys, their order or their count are wrong`;
       throw new Contradiction(title, [by]);
     }
     for (const each of found) {

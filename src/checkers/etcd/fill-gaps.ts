@@ -188,7 +188,7 @@ export class GapSearch {
       step.kind === 'put' ? leases.of(step.lease).revokes.slice(0, 1) : [],
     );
     return new Contradiction(
-      `the store of revision ${revision} cannot have given ${who(operation)} the answer ${describe(input, output)}`,
+      `at revision ${revision}, the store cannot have given ${who(operation)} the answer ${describe(input, output)}`,
       [...changes.slice(0, 3).map(({ by }) => by), ...ofLeases, operation],
     );
   }

@@ -100,7 +100,7 @@ export function unfilled({ revision, changes }: Gap, { order }: Known): Contradi
   const reached = order.reachedBy(revision);
   if (change !== undefined) {
     const { key, put, value, by } = change;
-    const title = `${saw(value?.by ?? by)} ${changeText(key, put, value?.is)} of revision ${revision}, but no request could have made that change at that time`;
+    const title = `${saw(value?.by ?? by)} ${changeText(key, put, value?.is)} at revision ${revision}, but no request could have made that change at that time`;
     const sources = order.timedOut.filter(
       ({ input }) =>
         input.f === 'txn' && writesOf(input.then).some((write) => write.key === key && write.value === value?.is),

@@ -257,9 +257,9 @@ export class KeyCourse {
       version !== undefined && (exists || change)
         ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but the puts of that key imply a different version`
         : presence?.exists === false
-          ? `for ${who(by)}, ${key} did not exist at revision ${revision}, but nothing could have deleted it${since}`
+          ? `according to ${who(by)}, ${key} did not exist at revision ${revision}, but nothing could have deleted it${since}`
           : presence
-            ? `for ${who(by)}, ${key} existed at revision ${revision}, but nothing could have put it${since}`
+            ? `according to ${who(by)}, ${key} existed at revision ${revision}, but nothing could have put it${since}`
             : `${saw(by)} a change of ${key} at revision ${revision} that no request could have made`;
     const witnesses = [lastChange && witnessOf(lastChange), last && witnessOf(last), by];
     return new Contradiction(title, witnesses, { key, ...(presence && isDelivery(by) && { kind: 'watch-is-create' }) });

@@ -80,12 +80,12 @@ export class RevisionOrder {
     if (changed !== true) at.others.push(operation);
     else if (at.revision === 1) {
       throw new Contradiction(
-        `a write of ${who(operation)} left the store at revision 1, which is the revision of an empty store`,
+        `a write by ${who(operation)} left the store at revision 1, which is the revision of an empty store`,
         [operation],
       );
     } else if (at.maker !== undefined) {
       throw new Contradiction(
-        `two writes, of ${who(at.maker)} and ${who(operation)}, both created revision ${at.revision}`,
+        `two writes, by ${who(at.maker)} and ${who(operation)}, both created revision ${at.revision}`,
         [at.maker, operation],
       );
     } else at.maker = operation;

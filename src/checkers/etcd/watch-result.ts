@@ -54,8 +54,8 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
   if (events === 0) return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${scope}.` };
   const summary = [
     partial
-      ? `${scope}: in order, once, and in agreement with each other. Not all writes are known, so a change that no watch received would go unnoticed.`
-      : `${scope}: each received every change once and in order.`,
+      ? `${scope}: each event arrived once and in order, and the watches agree with each other. Not all writes are known, so a change that no watch received would go unnoticed.`
+      : `${scope}: each watch received every change once and in order.`,
     ...(withoutRequest > 0
       ? [
           `${count(withoutRequest, 'watch', 'watches')} had no readable request, so skipped events would go unnoticed there.`,

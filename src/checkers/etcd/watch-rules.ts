@@ -24,8 +24,9 @@ export function checkStream(watch: Watch): void {
       const broken = (kind: string, but: string, other?: Delivery) =>
         new Contradiction(`${name} received ${by.what}${but}`, [other, by], { kind: `watch-${kind}` });
       const twin = seen.get(`${revision} ${key}`);
-      if (request && !includes(request, key)) throw broken('filter', ', a key that it does not watch');
-      if (request && revision < request.from) throw broken('resumable', ', which is before its start');
+      if (request && !includes(request, key)) throw broken('filter', ', although it does not watch that key');
+      if (request && revision < request.from)
+        throw broken('resumable', ', which is before the start revision of the watch');
       if (last && revision < last.revision) throw broken('ordered', ` after revision ${last.revision}`, last.by);
       if (twin) throw broken('unique', ' twice', twin);
       if (request && revision === last?.revision && response !== last.response) {
@@ -77,7 +78,7 @@ export function addWatches(watches: readonly Watch[], facts: Facts): void {
     }),
   );
   if (wrong) {
-    const title = `as the previous value of an event, ${wrong.title}`;
+    const title = `an event has a wrong previous value: ${wrong.title}`;
     throw new Contradiction(title, wrong.witnesses, { ...wrong.details, kind: 'watch-prev-kv' });
   }
   const changes = [...facts.byRevision.values()].flat().sort(byRevision);
@@ -102,7 +103,7 @@ export function addWatches(watches: readonly Watch[], facts: Facts): void {
       const around = deliveries.slice(Math.max(0, at - 1), at + 1);
       const guarantee = !deliveries[at]?.event ? 'bookmarkable' : at === 0 ? 'resumable' : 'reliable';
       throw new Contradiction(
-        `${watch.name} skipped ${changeText(key, put, value?.is)} of revision ${revision}`,
+        `${watch.name} skipped ${changeText(key, put, value?.is)} at revision ${revision}`,
         [by, ...around.map(({ response, event }) => deliveryOf(watch, response, event))],
         { key, kind: `watch-${guarantee}` },
       );
@@ -120,9 +121,9 @@ function progressText({ progress }: WatchResponse): string {
 
 function eventText({ key, revision, value, isCreate, previous }: WatchEvent): string {
   const before = previous
-    ? ` (before: ${previous.value} of revision ${previous.revision})`
+    ? ` (before: ${previous.value} at revision ${previous.revision})`
     : isCreate
       ? ' (new key)'
       : '';
-  return `${changeText(key, value !== undefined, value)} of revision ${revision}${before}`;
+  return `${changeText(key, value !== undefined, value)} at revision ${revision}${before}`;
 }

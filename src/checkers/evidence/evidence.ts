@@ -264,7 +264,7 @@ class EvidenceChecker implements Checker {
     if (!load && ok < minOk) {
       // Ten clients of a chain with one block a second can never reach a share of the usual rate.
       const wereBusy = ok >= LEAST_DURING_FAULTS && (this.options.dropped?.() ?? 0) > wanted / 2;
-      const why = `: the clients were too busy for ${grouped(ratePerSecond)} operations a second. If the system is that slow, pass --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
+      const why = `: the clients could not keep up with ${grouped(ratePerSecond)} operations a second. If the system is that slow, pass --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
       doubts.push(
         `${count(ok, 'operation')} succeeded in the whole run, but at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
       );
@@ -279,7 +279,8 @@ class EvidenceChecker implements Checker {
     const ineffective = (this.mayMiss() ? due : nemeses)
       .filter(({ name }) => this.confirmedBy.get(name) === 0 && !this.treasons.idle().has(name))
       .map(({ name }) => name);
-    if (ineffective.length > 0) doubts.push(`no fault of ${ineffective.join(', ')} was confirmed to take effect`);
+    if (ineffective.length > 0)
+      doubts.push(`no fault injected by ${ineffective.join(', ')} was confirmed to take effect`);
     const idleTraitors = this.idleTraitors();
     if (idleTraitors !== undefined) doubts.push(`there is no evidence about traitors: ${idleTraitors}`);
     const [first] = this.mayMiss() ? [] : this.unconfirmed;

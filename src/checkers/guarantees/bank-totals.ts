@@ -55,7 +55,8 @@ export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assu
     return { verdict: 'valid', summary: `${same}, and no balance below zero.`, anomalies: [] };
   const title = `process ${overdrawn.process} read ${bank} with an account below zero: ${showShort(overdrawn.answer)}`;
   if (!assumed) return wrong('overdraft', title, [overdrawn]);
-  const wayOut = 'The history does not say whether negative balances are allowed: --model bank-totals forbids them';
+  const wayOut =
+    'The history does not say whether negative balances are allowed. To forbid them, pass --model bank-totals';
   return { verdict: 'unknown', summary: `${same}, but ${title}. ${wayOut}.`, anomalies: [] };
 };
 

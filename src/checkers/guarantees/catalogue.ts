@@ -28,7 +28,7 @@ const ADDITIONS = ['add', 'increment', 'inc', 'decrement', 'dec'];
 /** Guarantees that are weaker than linearizability, by the names that `--model` takes. */
 export const GUARANTEES = {
   'total-queue': {
-    what: 'queues that lose nothing: once drained, each value was dequeued at least once, in any order',
+    what: 'queues that lose nothing: by the time a queue is drained, each value has been dequeued at least once, in any order',
     operations: ['enqueue', 'dequeue', 'drain'],
     adds: 'enqueue',
     needsEnd: true,

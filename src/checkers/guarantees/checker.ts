@@ -76,7 +76,7 @@ class GuaranteeChecker implements Checker {
         reason: 'thin-evidence',
       };
     }
-    if (this.foreign !== undefined) return this.undecided(`A ${this.name} has no operation "${this.foreign}".`);
+    if (this.foreign !== undefined) return this.undecided(`The model ${this.name} has no operation "${this.foreign}".`);
     const all = [...this.byKey].map(([key, operations]) => ({ key, ...this.checkKey(key, operations) }));
     const idle = all.every((each) => each.idle) ? [] : all.filter((each) => each.idle);
     const found = idle.length === 0 ? all : all.filter((each) => !each.idle);
@@ -95,7 +95,7 @@ class GuaranteeChecker implements Checker {
     const excused = verdict === 'valid' ? marked.reduce((sum, { times = 1 }) => sum + times, 0) : 0;
     const warning =
       excused > 0
-        ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but at least as many dequeues have an unknown outcome.`
+        ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but dequeues with an unknown outcome can account for the loss.`
         : '';
     const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
     return {

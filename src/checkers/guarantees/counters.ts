@@ -1,6 +1,7 @@
 import { firstAt } from '../../core/kernel/binary-search.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { showRead } from '../formatting.js';
 import { unreadable } from '../models/event-pairs.js';
 import {
   anomaly,
@@ -37,7 +38,7 @@ export const checkBoundedCounter: CheckGuarantee = (operations, context) => {
     if (sum >= initial + least - SLACK && sum <= initial + most + SLACK) continue;
     const range =
       least === most ? `it was ${initial + least}` : `it was between ${initial + least} and ${initial + most}`;
-    const title = `process ${read.process} read ${nameOf(context.key, 'counter')} = ${sum}, but ${range} at that time`;
+    const title = `process ${read.process} read ${showRead(nameOf(context.key, 'counter'), sum)}, but ${range} at that time`;
     return outOfBounds(title, read);
   }
   if (reads.length === 0) return idle('No read of a counter succeeded.');
@@ -58,7 +59,7 @@ export function checkAnySums(operations: readonly Operation[], context: Guarante
     const { all } = possible(read);
     const sum = (read.answer as number) - initial;
     if (sum >= all.least - SLACK && sum <= all.most + SLACK) continue;
-    const title = `process ${read.process} read ${nameOf(context.key, 'counter')} = ${read.answer}, which is not a possible sum of the additions up to then`;
+    const title = `process ${read.process} read ${showRead(nameOf(context.key, 'counter'), `${read.answer}`)}, which is not a possible sum of the additions up to then`;
     return outOfBounds(title, read);
   }
   return undefined;
@@ -96,7 +97,7 @@ export function initialSum({ initial = 0 }: GuaranteeContext): number {
   throw new AssayError(
     'bad-argument',
     `the initial value cannot be ${JSON.stringify(initial)}`,
-    'It must be a number.',
+    'The initial value must be a number.',
   );
 }
 

@@ -1,4 +1,5 @@
 import { count } from '../../core/kernel/count.js';
+import { showRead } from '../formatting.js';
 import { additionsOf, checkAnySums, initialSum, sumsRead } from './counters.js';
 import {
   anomaly,
@@ -68,7 +69,7 @@ function judgeCounter(operations: readonly Operation[], context: GuaranteeContex
       if (returnOf(operation) >= read.call && operation.call <= returnOf(read)) sums.perhapsAdd(amount);
     }
     if (sums.has(read.answer as number)) continue;
-    const title = `process ${read.process} read ${nameOf(context.key, 'counter')} = ${read.answer} at the end, but ${sure} had been added and acknowledged`;
+    const title = `process ${read.process} read ${showRead(nameOf(context.key, 'counter'), `${read.answer}`)} at the end, but ${sure} had been added and acknowledged`;
     return {
       verdict: 'invalid',
       summary: `${title}.`,

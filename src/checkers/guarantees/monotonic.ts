@@ -37,7 +37,7 @@ export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }
     'not-monotonic',
     title,
     [...others, last],
-    ['These reads form a cycle: each of them must come before another one.'],
+    ['These reads form a cycle: whichever read is put first, another read must come before it.'],
   );
   return { verdict: 'invalid', summary: `${title}.`, anomalies: [story] };
 };

@@ -80,7 +80,7 @@ export class UnstatedGuarantee<Name extends string> implements Checker {
       return this.concluded(weakest, { ...result, verdict: 'unknown', summary: note });
     }
     if (assumed.verdict === 'valid') {
-      const note = `The history does not say which guarantee applies, so it was checked as ${assumedName}. It violates the stronger ${wrong}: --model ${wrong} explains why.`;
+      const note = `The history does not say which guarantee applies, so it was checked as ${assumedName}. It violates the stronger ${wrong}. To see why, pass --model ${wrong}.`;
       return this.concluded(assumedName, assumed, note);
     }
     const note = `The history does not say which guarantee applies. It satisfies ${kept} but violates ${wrong}: ${why} Choose with --model ${kept} or --model ${wrong}.`;

@@ -115,12 +115,12 @@ export class JepsenEvents {
       );
     if (this.nilReads > 0) {
       notes.push(
-        `ignored ${count(this.nilReads, 'read')} that returned nil, as Knossos does; with --nil-read nothing, nil means that the object was empty`,
+        `ignored ${count(this.nilReads, 'read')} that returned nil, as Knossos does; if nil means that the object was empty, pass --nil-read nothing`,
       );
     }
     if (this.mismatches > 0) {
       notes.push(
-        `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; with --failed-cas nothing, a failure means only that the operation had no effect`,
+        `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; if a failure means only that the operation had no effect, pass --failed-cas nothing`,
       );
     }
     if (this.lateKeys > 0) {
@@ -137,7 +137,9 @@ export class JepsenEvents {
     const { seen } = this;
     return [
       nilRead && !seen.nilRead && notUsed('--nil-read', 'no read outside a transaction returned nil'),
-      failedCas && !seen.failedCas && notUsed('--failed-cas', 'no compare-and-set failed without giving a reason'),
+      failedCas &&
+        !seen.failedCas &&
+        notUsed('--failed-cas', 'the history has no failed compare-and-set that lacks an error'),
       independent && !seen.unkeyed && notUsed('--independent', 'each record with a value already has a key'),
     ].filter((note) => typeof note === 'string');
   }
@@ -208,7 +210,7 @@ export class JepsenEvents {
     }
     const who = `${count(late, 'record')} ${late === 1 ? 'is' : 'are'} older than the records before ${late === 1 ? 'it' : 'them'}`;
     if (counted && !isJoined(dated)) {
-      this.remarks.push(`${who}: used the order of :index, in which they were recorded`);
+      this.remarks.push(`${who}: ordered the records by :index, not by time`);
       return dated;
     }
     if (late > 0)
@@ -380,7 +382,7 @@ export class JepsenEvents {
       return malformedAt(
         this.file,
         place,
-        `an operation is invoked before the one in ${first} has returned, and no "process" tells their clients apart: the record has ${anonymous}`,
+        `an operation is invoked before the operation in ${first} has returned, and no "process" field tells their clients apart. The record has the fields ${anonymous}`,
         'Give each record the number of its client as "process".',
       );
     }
@@ -388,14 +390,14 @@ export class JepsenEvents {
       return malformedAt(
         this.file,
         place,
-        `according to the times, process ${process} invokes an operation before the one in ${first} has returned: these are several runs, or several clients with the same number`,
+        `according to the timestamps, process ${process} invokes an operation before its operation in ${first} has returned. The history probably mixes several runs, or several clients with the same number`,
         'Check each run separately. If each client of one run has its own file, pass all the files: assay check client-1.json client-2.json',
       );
     }
     return malformedAt(
       this.file,
       place,
-      `process ${process} invokes an operation before the one in ${first} has returned`,
+      `process ${process} invokes an operation before its operation in ${first} has returned`,
       'A process may run only one operation at a time. Correct or remove the record. If several clients have the same number, as in joined logs, put each in its own file: assay check client-1.json client-2.json',
     );
   }

@@ -112,7 +112,7 @@ export class JepsenLog implements Importer {
       const record = this.record(rest);
       return record ? [record] : [];
     } catch {
-      this.cut.push(`skipped line ${this.line}, the last: it is cut off`);
+      this.cut.push(`skipped the last line (${this.line}): it is cut off`);
       return [];
     }
   }

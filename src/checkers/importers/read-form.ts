@@ -76,7 +76,7 @@ function read(
     while (stack.at(-1)?.kind === 'tag') stack.pop();
     const top = stack.at(-1);
     if (top === undefined) {
-      if (root !== undefined) throw new FormError(offset, 'expected one operation here, not several forms');
+      if (root !== undefined) throw new FormError(offset, 'expected one operation here, not several values');
       root = value;
     } else if (top.kind === 'discard') stack.pop();
     else top.items.push(value);
@@ -141,7 +141,7 @@ function read(
     }
   }
   const unfinished = stack.at(-1);
-  if (unfinished) throw new FormError(unfinished.offset, 'the form that begins here does not end');
+  if (unfinished) throw new FormError(unfinished.offset, 'the value that begins here does not end');
   return { value: root, end: at };
 }
 

@@ -85,10 +85,10 @@ function doubtAbout(observations: Observations, polled: number, unpolled: number
     return `${count(oddAnswers.length, 'answer')} cannot be read. The first is the answer to the ${f} of process ${process} at ${showTime(timeUs)}: ${answer}.`;
   }
   if (unpolled > 0 && unrecordedPolls > 0) {
-    return `The history lacks the answers of ${count(unrecordedPolls, 'successful poll')}, and no other poll returned ${count(unpolled, 'acknowledged message')}. Maelstrom's history.txt has those answers, so pass the run's folder.`;
+    return `The history lacks the answers of ${count(unrecordedPolls, 'successful poll')}, and ${count(unpolled, 'acknowledged message')} appeared in no other poll. Maelstrom's history.txt has those answers, so pass the run's folder.`;
   }
   if (unpolled > 0 && isInFinalPolls) {
-    return `No poll returned ${count(unpolled, 'acknowledged message')}, but the final polls did not finish.`;
+    return `${count(unpolled, 'acknowledged message')} appeared in no poll, but the final polls did not finish.`;
   }
   if (polled === 0) return sends.succeeded === 0 ? 'No send succeeded.' : 'No poll returned a message.';
   if (neverSucceeded(assigns))
@@ -104,11 +104,11 @@ function warningsAbout(observations: Observations, unpolled: number): string[] {
     .filter(({ operation }) => (operation.completion?.timeUs ?? 0) >= unknownCommitsFromUs).length;
   return [
     unpolled > 0 &&
-      `No poll returned ${count(unpolled, 'acknowledged message')} at the ends of the logs; there were no final polls, so this may be a delay rather than a loss.`,
+      `${count(unpolled, 'acknowledged message')} at the ends of the logs appeared in no poll. There were no final polls, so this may be a delay rather than a loss.`,
     unrecordedPolls > 0 && `Not checked: ${count(unrecordedPolls, 'poll')} without a recorded answer.`,
     openFinalPolls.size > 0 && `${count(openFinalPolls.size, 'final poll')} did not succeed.`,
     neverSucceeded(shownCommits) && 'list_committed_offsets never showed an offset that had been committed.',
     unjudged > 0 &&
-      `Not checked: ${count(unjudged, 'committed offset')} after a poll that may have committed offsets without reporting them.`,
+      `Not checked: ${count(unjudged, 'committed offset')}, because an earlier poll may have committed offsets without reporting them.`,
   ].filter((warning) => typeof warning === 'string');
 }

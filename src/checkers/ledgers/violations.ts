@@ -90,8 +90,8 @@ function wrongTotal(
   if (unknown.length > 0 || missing.length > 0) {
     const what =
       missing.length > 0
-        ? `no balance of ${missing.join(', ')}`
-        : `a balance of ${unknown.join(', ')}, which was never opened,`;
+        ? `no balance for ${missing.join(', ')}`
+        : `a balance for ${unknown.join(', ')}, which was never opened,`;
     return {
       kind: 'wrong-accounts',
       title: returned(read, what),
@@ -109,8 +109,8 @@ function wrongTotal(
   const { process, from, to, amount } = half;
   const what =
     total < paidIn
-      ? `${amount} were taken from ${from} but are not in ${to}`
-      : `${amount} are in ${to} but were not taken from ${from}`;
+      ? `An amount of ${amount} was taken from ${from} but not added to ${to}`
+      : `An amount of ${amount} was added to ${to} but not taken from ${from}`;
   return {
     kind: 'torn-read',
     title: `${title}, as if only half of process ${process}'s transfer of ${amount} had happened`,

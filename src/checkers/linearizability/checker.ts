@@ -405,10 +405,11 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { since, failedAt, prefix } = violation;
     const object = nameOf(key);
     const lines: string[] = [];
-    if (since !== undefined) lines.push(`This is true regardless of what ${object} held at ${showTime(since)}.`);
+    if (since !== undefined)
+      lines.push(`The operations contradict each other regardless of what ${object} held at ${showTime(since)}.`);
     if (failedAt && prefix) {
-      const state = this.stateText(prefix.state, 'been', 'held');
-      const held = state.length <= 90 ? `, and ${object} may have ${state}` : '';
+      const state = this.stateText(prefix.state, 'was', 'held');
+      const held = state.length <= 90 ? `. In one valid order, ${object} then ${state}` : '';
       const until = showTime(failedAt.return ?? failedAt.call);
       // If the order has the operation itself, the state is not the one that it met.
       const isBefore = held !== '' && !prefix.order.includes(failedAt);

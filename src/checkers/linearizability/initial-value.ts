@@ -52,7 +52,7 @@ export function explainingInitialValue(
   // value, require two such reads: a single one may be a read from the future.
   const isLikely =
     common && unwritten.length >= (isWritten(all, value) ? 2 : 1) && unwritten.every((found) => found === value);
-  const inRun = `Keys read as ${shown} before any client wrote them, but a new key must read as nothing. If ${shown} is the intended initial value, check the run with \`assay check RUN --model ${model} --initial ${flagText(value)}\`.`;
+  const inRun = `Reads returned ${shown} for keys that no client had written yet, but a new key must have no value. If ${shown} is the intended initial value, check the run with \`assay check RUN --model ${model} --initial ${flagText(value)}\`.`;
   if (explained) {
     const text = `With the initial value ${shown}, the history is linearizable: set it with --initial ${flagText(value)}.`;
     return { common, text, isLikely, inRun };

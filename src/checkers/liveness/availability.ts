@@ -96,7 +96,7 @@ export class Availability implements ProgressRule {
   /** "all faults were healed" */
   private get healed(): string {
     const ofTcp = this.tcpWaitUs > 0 ? ` and TCP had waited ${formatDuration(this.tcpWaitUs)} more to retransmit` : '';
-    return `all faults ${this.health.isBetrayed ? 'but the traitors ' : ''}were healed${ofTcp}`;
+    return `all faults ${this.health.isBetrayed ? 'except the traitors ' : ''}were healed${ofTcp}`;
   }
 
   /** The reason, if any, why correct nodes may recover late after the faults of this run. */
@@ -178,7 +178,7 @@ export class Availability implements ProgressRule {
         ...base,
         verdict: 'unknown',
         ...(wasIdle && { reason: 'thin-evidence' }),
-        summary: `Clients invoked no ${untested.join(' and no ')} soon enough after all faults were healed to show whether the cluster recovers.`,
+        summary: `Clients invoked no ${untested.join(' and no ')} soon enough after all faults were healed, so the run does not show whether the cluster recovers.`,
         anomalies: [],
       };
     }

@@ -219,7 +219,7 @@ export class CatchUp implements ProgressRule {
       title: `${node} stayed at commit index ${standing.commitIndex} ${traitors.length > 0 ? `with ${enumerated(traitors)} as ${traitors.length > 1 ? 'traitors' : 'a traitor'} and ` : ''}after ${healed}, although ${others} had reached ${goal.commitIndex}`,
       story: [
         `${showTime(standing.sinceUs)}: ${node} reported commit index ${standing.commitIndex}.`,
-        `${showTime(goal.fromUs)}: ${healed}, and half of the ${traitors.length > 0 ? 'honest nodes' : 'nodes'} had reached ${goal.commitIndex}.`,
+        `${showTime(goal.fromUs)}: ${healed}, and half of the ${traitors.length > 0 ? 'honest nodes' : 'nodes'} had reached commit index ${goal.commitIndex}.`,
         `${showTime(this.lastUs)}: ${node} had made no progress for ${formatDuration(waitedUs)}. The limit is ${formatDuration(this.patienceUs)}.`,
       ],
       operations: [],

@@ -98,7 +98,7 @@ export class ElectionTimes {
           .slice(0, LISTED)
           .map(
             ({ former, fromUs }) =>
-              `${showTime(fromUs)}: a healthy cluster lost its ${words.leader} ${former}. ${limit} later, it had no new one.`,
+              `${showTime(fromUs)}: a healthy cluster lost its ${words.leader} ${former}. ${limit} later, it had no new ${words.leader}.`,
           ),
         `That happened ${slow.length} of ${ended.length} times. Split votes can explain such a delay in at most ${Math.round(100 * mostSlow)} % of elections.`,
       ],

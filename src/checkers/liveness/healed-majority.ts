@@ -242,7 +242,7 @@ export class HealedMajority implements ProgressRule {
     const [node, index] = first;
     const standing = index < 0 ? 'reported no commit index' : `stayed at commit index ${index}`;
     const said = `${node} ${standing} for ${formatDuration(nowUs - progressUs)}`;
-    const title = `${said}, although it was healed, and the others had reached ${goal} and served updates`;
+    const title = `${said}, although it was healed, and the other nodes had reached index ${goal} and served updates`;
     return anomalyOf(LEFT_BEHIND, title, said, [node], period, nowUs);
   }
 }

@@ -319,7 +319,7 @@ export class Liveness {
     const { nodes: failed } = unserved.failures;
     const unasked = [...lastPhase.serving].filter((node) => !failed.has(node));
     if (unasked.length === 0 || failed.size === 0 || failed.has(undefined)) return undefined;
-    const summary = `After the faults, the workload's clients reached only nodes that do not serve. ${enumerated(unasked)} served a new client.`;
+    const summary = `After the faults, the workload's clients reached only nodes that did not serve requests. However, ${enumerated(unasked)} served a new client.`;
     return { ...check, verdict: 'valid', caveat: 'warning', summary, ...allMarked(check, 'other-node-served') };
   }
 }

@@ -194,12 +194,12 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
   const { probe, timeUs, beganUs = timeUs } = event;
   const change = changeOf(enumerated(nodes), event);
   const failed = `did not ${change} in the next ${formatDuration(timeUs - fromUs)}`;
-  const led = leadership ? `${leadership.node} led term ${leadership.term}` : 'no node led for long';
+  const led = leadership ? `${leadership.node} led term ${leadership.term}` : 'no node stayed leader for long';
   return {
     kind: 'change-stuck',
     title: leadership
       ? `${leadership.node} ${failed}, although it led a healthy cluster`
-      : `the cluster kept no leader and ${failed}, although it was healthy`,
+      : `the cluster had no stable leader and ${failed}, although it was healthy`,
     story: [
       `From ${showTime(beganUs)} on, the current leader was asked repeatedly to ${change}.`,
       `From ${showTime(fromUs)} on, ${led}, no other fault was active, and no node was catching up.`,

@@ -175,10 +175,10 @@ function anomalyOf(wait: Wait, update: InvokeEvent, read: InvokeEvent, servedUs:
   const ofKey = ({ key }: Operation): string => (key === undefined ? '' : ` of ${key}`);
   return {
     kind: READS_NEED_UPDATE,
-    title: `a healthy cluster served no read for ${formatDuration(toUs - fromUs)}, until somebody wrote`,
+    title: `a healthy cluster served no read for ${formatDuration(toUs - fromUs)}, until a client sent an update`,
     story: [
-      `From ${showTime(fromUs)} on, no fault was active, ${leader} led, and all nodes were in its term.`,
-      `${showTime(fromUs)} to ${showTime(toUs)}: nobody wrote, and none of ${count(reads, 'read')}${ofKey(read)} succeeded${error ? ` (${error})` : ''}.`,
+      `From ${showTime(fromUs)} on, no fault was active, ${leader} was the leader, and all nodes were in its term.`,
+      `${showTime(fromUs)} to ${showTime(toUs)}: no client sent an update, and none of ${count(reads, 'read')}${ofKey(read)} succeeded${error ? ` (${error})` : ''}.`,
       `${showTime(toUs)}: process ${update.process} invoked one ${update.f}${ofKey(update)}, which succeeded at once.`,
       `${showTime(servedUs)}: the read${ofKey(read)} succeeded. A possible cause is that a new leader serves no reads until it has committed an update in its own term.`,
     ],

@@ -327,9 +327,9 @@ class SteadyServiceChecker implements ProgressRule {
     const { words, judged } = this;
     const seesLeaders = this.seesLeaders();
     if (this.machine) return `Outages ${seesLeaders ? `and ${words.change}s ` : ''}stayed within their limits.`;
-    if (!seesLeaders) return 'It served clients.';
+    if (!seesLeaders) return 'The majority served clients.';
     const changed = judged.some(({ untilUs, period }) => period.changes.some(({ timeUs }) => timeUs <= untilUs));
-    return `It served clients and ${changed ? `replaced no working ${words.leader}` : `kept its ${words.leader}`}.`;
+    return `The majority served clients and ${changed ? `replaced no working ${words.leader}` : `kept its ${words.leader}`}.`;
   }
 
   private seesLeaders(): boolean {
@@ -536,7 +536,7 @@ class SteadyServiceChecker implements ProgressRule {
     const { words } = this;
     return {
       kind: 'needless-leader-change',
-      title: `${leader} became ${words.leader} at ${showTime(timeUs)} needlessly: ${enumerated(period.quorum)} were healthy and connected, and served clients`,
+      title: `${leader} became ${words.leader} at ${showTime(timeUs)}, although no ${words.change} was needed: ${enumerated(period.quorum)} were healthy and connected, and served clients`,
       story: [
         this.calmSince(period),
         `${showTime(servedFromUs)} to ${showTime(period.servedUs)}: clients were served without a pause, so there was a working ${words.leader}.`,

@@ -77,7 +77,7 @@ function decide(seen: Seen): Omit<InferredModel, 'functions'> {
   const numbers = reads.some((value) => typeof value === 'number');
   const maps = reads.some((value) => value !== null && balancesOf(value) !== undefined);
   if (functions.size === 0) return { because: 'there is no operation' };
-  if (seen.etcdRequests) return { model: 'etcd', because: "the requests are etcd's" };
+  if (seen.etcdRequests) return { model: 'etcd', because: 'the operations are etcd requests' };
   if (only('echo')) return { model: 'echo', because: 'values are echoed' };
   if (only('generate')) return { model: 'unique-ids', because: 'ids are generated' };
   if ((has('send', 'poll', 'assign') || seen.steps.has(':send')) && only(...LOG_FUNCTIONS)) {
@@ -98,8 +98,8 @@ function decide(seen: Seen): Omit<InferredModel, 'functions'> {
   }
   if (only('add', 'broadcast', 'remove', 'contains', 'read') && !only('read')) {
     if (has('broadcast', 'remove', 'contains') || lists)
-      return { model: 'set', because: 'values are added, and all are read' };
-    if (numbers) return { model: 'counter', because: 'numbers are added, and one is read' };
+      return { model: 'set', because: 'values are added, and reads return all the values' };
+    if (numbers) return { model: 'counter', because: 'numbers are added, and reads return a single number' };
     if (seen.repeatedSums) return { model: 'counter', because: 'the same number is added again and again' };
     return { because: 'values may be added to a set or to a counter, and no successful read shows which' };
   }

@@ -107,7 +107,7 @@ const OBJECTS = {
     withModel: (run, initial) => run({ model: counter(numberOf(initial)), interpret: counterOperation }),
   },
   mutex: {
-    what: 'locks with acquire and release, which any client may release',
+    what: 'locks with acquire and release; any client may release a lock',
     aliases: ['lock'],
     withModel: (run, initial) => run({ model: startingEmpty(mutex(), initial), interpret: mutexOperation }),
   },

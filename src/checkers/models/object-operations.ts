@@ -158,7 +158,7 @@ export function counterOperation(pair: PairedOperation): Operation<CounterInput,
   const key = pair.invoke.key ?? '';
   const by = (sign: number): CounterInput => {
     const value = pair.invoke.value ?? 1;
-    if (typeof value !== 'number') throw unreadable(pair.invoke.timeUs, 'a counter adds numbers');
+    if (typeof value !== 'number') throw unreadable(pair.invoke.timeUs, 'an addition to a counter needs a number');
     return { f: 'add', key, value: sign * value };
   };
   switch (pair.invoke.f) {

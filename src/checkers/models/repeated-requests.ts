@@ -109,7 +109,7 @@ export class RepeatedRequests {
         doubts.push(example);
       } else {
         notes.push(
-          `ignored the value in ${count(differing, 'answer')} to "${f}", which differs from the request: ${showShort(ok.value ?? null)} for ${showShort(invoke.value ?? null)} at ${showTime(invoke.timeUs)}`,
+          `ignored the value in ${count(differing, 'answer')} to "${f}", which differs from the request: ${showShort(ok.value ?? null)} instead of ${showShort(invoke.value ?? null)} at ${showTime(invoke.timeUs)}`,
         );
       }
     }

@@ -59,7 +59,7 @@ export function machineModel<State extends object>(
 ): ObjectModel<MachineState<State>, Operation, Reply> {
   if (typeof machine?.apply !== 'function' || typeof machine.initial !== 'object' || machine.initial === null) {
     const wayOut = 'Give a name such as "cas-register", or { initial: { count: 0 }, apply(state, operation) { … } }.';
-    throw new AssayError('plugin', 'a model needs an object as initial, and a function apply', wayOut);
+    throw new AssayError('plugin', 'a model needs an `initial` object and an `apply` function', wayOut);
   }
   const { refusals = [], reads = ['read'] } = machine;
   let steps = 0;
@@ -131,7 +131,7 @@ function appliedOnce<State extends object>(
   }
   if (outcome?.type === 'fail') return [state, { refusal: outcome.error }];
   if (outcome?.type === 'ok') return [new MachineState(copy), json === undefined ? undefined : { json }];
-  const wayOut = 'Return outcomes.ok(result) or outcomes.fail(error), and no promise.';
+  const wayOut = 'Return outcomes.ok(result) or outcomes.fail(error) directly, not in a promise.';
   throw broken('returned no outcome', state, operation, wayOut);
 }
 

@@ -12,7 +12,7 @@ import { RecentUpdates } from './recent-updates.js';
 const KEPT = { indexes: 4096, disputed: 64 } as const;
 
 const UNREPEATED =
-  'The difference proves nothing, because an index and its digest may have been read at different moments. Assay could not confirm it: the nodes were stalled or did not report these digests again.';
+  'The difference proves nothing, because an index and its digest may have been read at different moments. Assay could not confirm the difference: the nodes were stalled or did not report these digests again.';
 
 /** The latest digest that one process gave for one index. */
 interface Reading {
@@ -158,7 +158,7 @@ export class Digests {
       this.marked().length === 0
         ? ', and were equal.'
         : ". Some differed, but a fault or the system's consistency model allows those differences.",
-      left.length > 0 ? ` None of ${enumerated(left)} was compared.` : '',
+      left.length > 0 ? ` No digest from ${enumerated(left)} was compared.` : '',
     ].join('');
   }
 

@@ -45,7 +45,7 @@ export class RecentUpdates {
       [
         `From ${showTime(fromUs)} to ${showTime(toUs)}, when these indexes were first reported, clients had ${count(done.length, 'update')} acknowledged`,
         named.length > 0 ? `: ${named.join('; ')}${more}.` : '.',
-        unknown > 0 ? ` The outcome of ${grouped(unknown)} more is unknown.` : '',
+        unknown > 0 ? ` The outcome of ${count(unknown, 'more update')} is unknown.` : '',
       ].join(''),
     ];
   }

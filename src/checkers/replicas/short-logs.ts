@@ -106,7 +106,7 @@ export class ShortLogs {
       const isExcused = this.excuseOf({ had, end }) !== undefined;
       const isRunning = restarts === had.restarts && status.role !== undefined && status.commitIndex === 0;
       if (lastIndex === 0 && !takesPart && !isExcused && !isRunning) return;
-      const title = `the log of ${node} ended at ${lastIndex}, below its commit index ${had.index}, without a restart`;
+      const title = `the log of ${node} ended at index ${lastIndex}, below its commit index ${had.index}, without a restart`;
       if (isExcused || restarts > had.restarts) this.setBack(log, had, end);
       else if (lastIndex < (status.commitIndex ?? Infinity))
         this.oddFall ??= findingAt(ENTRIES_LOST, node, timeUs, [title]);
@@ -224,5 +224,5 @@ export class ShortLogs {
 }
 
 function returned({ had, end }: Setback): string {
-  return `${end.node} had reported the commit index ${had.index}, and restarted with a log that ended at ${end.lastIndex}`;
+  return `${end.node} had reported the commit index ${had.index}, and restarted with a log that ended at index ${end.lastIndex}`;
 }

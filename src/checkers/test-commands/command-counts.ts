@@ -78,7 +78,7 @@ export class CommandCounter implements LoadEvidence {
     if (!all.some(([name, { succeeded }]) => succeeded > 0 && (meetsFaults(name) || isClosing(name))))
       return ['no driver command exited with 0, and neither did any command that ran after the drivers'];
     const hasMet = all.some(([, { faults }]) => faults.length > 0);
-    return hasNemeses && !hasMet ? ['no fault was injected while a driver ran'] : [];
+    return hasNemeses && !hasMet ? ['no fault was injected while a driver command ran'] : [];
   }
 
   describe(): string {

@@ -76,7 +76,8 @@ export function exitCodes(): Checker {
       const summary = `${stuck.key} on ${stuck.value} ${ending}, which proves nothing.${said} If it needs more time, pass --workload ${TEST_COMMANDS}:timeout=10m.`;
       return { ...result, verdict: 'unknown', summary };
     }
-    const killed = facts.killed > 0 ? ` Not checked, because Assay killed or disturbed them: ${facts.killed}.` : '';
+    const killed =
+      facts.killed > 0 ? ` Not checked: ${count(facts.killed, 'command')} that Assay killed or disturbed.` : '';
     const failed =
       facts.failed > 0 ? `${facts.failed} failed at an assertion, which the assertions check reports` : 'none failed';
     const summary = `${count(facts.succeeded, 'test command')} exited with 0, and ${failed}.${killed}`;

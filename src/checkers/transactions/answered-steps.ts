@@ -58,7 +58,7 @@ export class AnsweredSteps {
     const [first] = this.anomalies;
     if (first !== undefined) {
       const others = this.wrong > 1 ? ` (in total, ${count(this.wrong, 'transaction')} got such answers)` : '';
-      const also = result.verdict === 'invalid' ? ` Assuming the requested writes: ${result.summary}` : '';
+      const also = result.verdict === 'invalid' ? ` If the writes were executed as requested: ${result.summary}` : '';
       const { caveat: _, ...rest } = result;
       const { excluded: __, 'not excluded': ___, ...facts } = result.facts;
       return {

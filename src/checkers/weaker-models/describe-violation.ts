@@ -48,7 +48,7 @@ export function describeViolation<State, Input, Output>(
   }
   const sessions = [...byProcess].map(([process, steps]) => `${process}: ${steps.join(', then ')}`);
   if (others > 0) sessions.push(`${others} more ${others === 1 ? 'operation is' : 'operations are'} not shown`);
-  return `${sessions.join('; ')}; ${because ?? 'no order of the versions explains these answers'}`;
+  return `${sessions.join('; ')}; ${because ?? 'no order of the updates explains these results'}`;
 }
 
 function shortened(text: string): string {

@@ -74,7 +74,7 @@ export class Judge<State, Input, Output> {
       this.keys.map(({ versions }) => versions),
     );
     const reads = hasVersions(model) || operations.some(({ input }) => model.readOnly?.(input, undefined));
-    if (!reads) this.notApplicable = `not defined for a ${model.name}: none of the operations only reads`;
+    if (!reads) this.notApplicable = `not defined for a ${model.name}: there is no read-only operation`;
   }
 
   results(): WeakerModelResult[] {

@@ -140,14 +140,17 @@ class Builder {
       if (rival >= 0) {
         return {
           operations: [this.maker[rival] as number, this.maker[version] as number],
-          because: 'both replaced the same version',
+          because: 'both updates replaced the same value, but only one update can have found that value',
         };
       }
       next[before] = version;
     }
     const circle = this.circle(count);
     if (circle)
-      return { operations: circle, because: 'each of these updates depends on a version that another of them created' };
+      return {
+        operations: circle,
+        because: 'these updates form a cycle: each update needs a value that another update in the cycle wrote',
+      };
     return { count, maker: this.maker, previous: this.previous, next, of: this.of, not: this.not };
   }
 
@@ -210,7 +213,10 @@ function listVersions(
   for (const value of longest) {
     const append = appends.get(value);
     if (append === undefined || builder.of[append] !== UNSEEN)
-      return { operations: [longestRead], because: `${show(value)} is there twice` };
+      return {
+        operations: [longestRead],
+        because: `the list contains ${show(value)} twice, but it was appended only once`,
+      };
     builder.make(append, builder.maker.length - 1);
   }
   for (let op = 0; op < history.size; op++) {
@@ -224,8 +230,12 @@ function listVersions(
     for (let index = 0; index < found.length; index++) {
       if (found[index] === longest[index]) continue;
       const value = found[index] as Scalar;
-      if (found.indexOf(value) < index) return { operations: [op], because: `${show(value)} is there twice` };
-      return { operations: [op, longestRead], because: 'neither list is a prefix of the other' };
+      if (found.indexOf(value) < index)
+        return { operations: [op], because: `the list contains ${show(value)} twice, but it was appended only once` };
+      return {
+        operations: [op, longestRead],
+        because: 'the two reads disagree: neither list is a prefix of the other',
+      };
     }
     builder.of[op] = found.length;
   }
@@ -322,7 +332,7 @@ function valueVersions(
       if (onTheWay.has(value)) {
         return {
           operations: [...new Set(chain.map((link) => link.op))],
-          because: 'each of these updates depends on a version that another of them created',
+          because: 'these updates form a cycle: each update needs a value that another update in the cycle wrote',
         };
       }
       onTheWay.add(value);
@@ -346,7 +356,10 @@ function valueVersions(
     for (const { value: made, op } of chain.reverse()) {
       const elsewhere = builder.of[op] as number;
       if (elsewhere !== UNSEEN) {
-        return { operations: [op, observer], because: 'one update would have to take effect twice' };
+        return {
+          operations: [op, observer],
+          because: 'these results are possible only if the same update took effect twice',
+        };
       }
       version = builder.make(op, version);
       known.set(made, version);
@@ -392,7 +405,7 @@ function push<Key>(lists: Map<Key, number[]>, key: Key, op: number): void {
 }
 
 function phantom(op: number, value: Scalar, verb: 'wrote' | 'appended'): Contradiction {
-  return { operations: [op], because: `nobody ${verb} ${show(value)}` };
+  return { operations: [op], because: `no client successfully ${verb} ${show(value)}` };
 }
 
 function show(value: Scalar): string {

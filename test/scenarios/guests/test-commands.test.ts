@@ -276,7 +276,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(hung.told).toMatch(/main\/singleton_driver_a on client did not end within 2.00 s without faults.*“waiting”/);
     const short = await perform(setUpWith({ singleton_driver_a: '' }), { nemeses: KILLS });
     expect(short.record.verdict).toBe('unknown');
-    expect(short.told).toContain('no fault was injected while a driver ran');
+    expect(short.told).toContain('no fault was injected while a driver command ran');
   });
 
   it("do not start without the set-up's event", async () => {

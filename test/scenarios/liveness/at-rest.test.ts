@@ -30,7 +30,7 @@ const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine]
   ],
   [
     'wrong-leader-named',
-    /n\d led, but the status of n\d named nobody/,
+    /n\d was the leader, but n\d reported no node as the leader/,
     ['raft', '      ...(leader !== null && { leader }),', "      ...(role === 'leader' && { leader }),"],
   ],
   [

@@ -45,7 +45,7 @@ describe('the last phase ends', () => {
     const record = await runOf({ ...undeclared(raft), status });
     expect(checkOf(record, 'at-rest')).toMatchObject({
       verdict: 'unknown',
-      summary: expect.stringContaining('the limit of the last phase'),
+      summary: expect.stringContaining('when Assay stopped waiting after'),
     });
   });
 

@@ -120,7 +120,7 @@ describe('a run that is cut off', () => {
     const given = { ...RAFT, nemeses: [], workload: 'lock', rate: 30, seed: 1 };
     const record = await perform(given, { endsAtViolation: true }, { catalogue: { ...catalogue, systems } });
     expect(record.cutOff?.reason).toBe('violation');
-    expect(record.narrative[0]).toMatch(/acquired it with token \d+, although the lease/);
+    expect(record.narrative[0]).toMatch(/acquired the lock with token \d+, although the lease/);
     expect(record.narrative.join(' ')).toContain('boom');
   });
 

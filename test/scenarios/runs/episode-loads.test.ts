@@ -112,7 +112,9 @@ inTurn(it).each([
 ])('load=%s shows that leader, and so does the schedule (reads hang for %i µs)', async (load, hangsUs) => {
   const first = await played(run([load, 'all'], { recoveryMs: 30_000 }), undefined, needingUpdate({ hangsUs }));
   expect(findingsOf(first)).toEqual([SHOWS.rule]);
-  expect(first.record.narrative[0]).toMatch(/^A healthy cluster served no read for [\d.]+ s, until somebody wrote\./);
+  expect(first.record.narrative[0]).toMatch(
+    /^A healthy cluster served no read for [\d.]+ s, until a client sent an update\./,
+  );
 
   const { schedule, ...options } = first.recorder.scheduled(first.record.options, SHOWS);
   const stored = scheduleSchema.parse(JSON.parse(JSON.stringify(schedule)));

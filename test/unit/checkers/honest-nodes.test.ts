@@ -172,7 +172,7 @@ describe('while a traitor stays', () => {
     expect(markOf(await recovery(15))).toBe('not-recovered');
     expect(markOf(await recovery(15, ...betrays(1)))).toBe('valid');
     expect((await recovery(25, ...betrays(1)))?.summary).toMatch(
-      /within 20(\.0+)? s after all faults but the traitors were healed/,
+      /within 20(\.0+)? s after all faults except the traitors were healed/,
     );
   });
 

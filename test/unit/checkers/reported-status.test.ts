@@ -133,7 +133,8 @@ describe('reportedStatus', () => {
     expect(checker.conclude(1000)).toMatchObject({
       verdict: 'valid',
       caveat: 'warning',
-      summary: 'n1 and n2 both claimed to be leader for 3.00 s, and there are no terms to tell which came first.',
+      summary:
+        'n1 and n2 both claimed to be leader for 3.00 s, and the nodes report no terms that would show which claim is newer.',
       facts: { mostLeadersAtOnce: 2, leadersAtOnceMs: 3000 },
     });
     // A term that never changes is ignored, because a system without terms may report a constant.
@@ -151,7 +152,8 @@ describe('reportedStatus', () => {
       }
     }
     expect(checker.conclude(1000)).toMatchObject({
-      summary: 'n1, n2 and n3 all claimed to be leader for 3.00 s, and there are no terms to tell which came first.',
+      summary:
+        'n1, n2 and n3 all claimed to be leader for 3.00 s, and the nodes report no terms that would show which claim is newer.',
       facts: { mostLeadersAtOnce: 3, leadersAtOnceMs: 7000 },
     });
   });

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import { showTime } from '../../../core/kernel/units.js';
-import { showList, showValue } from '../../formatting.js';
+import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, Scalar } from '../../linearizability-checker/index.js';
 import { type Recorded, writtenValue } from './recorded.js';
 import { conclusion, interval } from './shared-sentences.js';
@@ -70,7 +70,7 @@ function sentence(operation: Recorded): string {
   switch (input.f) {
     case 'read': {
       const found = Array.isArray(output) ? showList(output as ListOutput) : showValue((output ?? null) as Scalar);
-      return `${client} read ${key} = ${found}`;
+      return `${client} read ${showRead(key, found)}`;
     }
     case 'write':
       return `${client} wrote ${showValue(input.value)} to ${key}${ENDINGS[end]}`;

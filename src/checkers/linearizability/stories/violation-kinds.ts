@@ -1,5 +1,5 @@
 import { showTime } from '../../../core/kernel/units.js';
-import { showList, showValue } from '../../formatting.js';
+import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
 import { isGone, lostWrite } from './lost-writes.js';
 import { type Recorded, valueAfter, writtenValue } from './recorded.js';
@@ -58,7 +58,7 @@ export function clientOf({ process }: Recorded): string {
 }
 
 function registerRead(context: ViolationContext, read: Recorded, value: Scalar): Classified {
-  const observed = `${clientOf(read)} read ${context.key} = ${showValue(value)}`;
+  const observed = `${clientOf(read)} read ${showRead(context.key, showValue(value))}`;
   const unwritten = whyNeverHeld(context, read, value);
   if (unwritten) return { ...unwritten, observed };
   const newer = latestBefore(context, read, (operation) => valueAfter(operation) !== value);
@@ -168,7 +168,7 @@ function failedCas(context: ViolationContext, cas: Recorded): Classified {
 }
 
 function listRead(context: ViolationContext, read: Recorded, found: ListOutput): Classified {
-  const observed = `${clientOf(read)} read ${context.key} = ${showList(found)}`;
+  const observed = `${clientOf(read)} read ${showRead(context.key, showList(found))}`;
   const present = new Set<Scalar>();
   for (const value of found) {
     if (present.has(value)) {

@@ -124,7 +124,7 @@ export class LoneRequests {
       named !== leader && (named !== undefined || this.options.promisesEachAnswer);
     const wrong = exam === 'leader' ? statuses.nodes.find((node) => isWrong(statuses.of(node).leader)) : undefined;
     if (wrong === undefined) return undefined;
-    const said = `${leader} led, but the status of ${wrong} named ${statuses.of(wrong).leader ?? 'nobody'}`;
+    const said = `${leader} was the leader, but ${wrong} reported ${statuses.of(wrong).leader ?? 'no node'} as the leader`;
     return { rule: 'wrong-leader-named', said };
   }
 

@@ -29,7 +29,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
     const waitedUs = phase?.end && phase.end.timeUs >= phase.deadlineUs ? phase.end.timeUs - phase.startUs : 0;
     const summary =
       waitedUs > 0
-        ? `Without load, the cluster had neither converged nor stopped making progress after ${formatDuration(waitedUs)}, the limit of the last phase.`
+        ? `Without load, the cluster had not converged, but was not provably stuck, when Assay stopped waiting after ${formatDuration(waitedUs)}.`
         : "The record of the run's last phase is incomplete, so it does not show whether the cluster converged.";
     const facts = { [RESTED_MS]: msFromUs(waitedUs) };
     return [...checks, { checker: AT_REST, verdict: 'unknown', summary, anomalies: [], facts }];
@@ -41,7 +41,10 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
     const revised = checks.map((check) => (check === told ? stuckOrSlow(check, phase, tookUs) : check));
     return [
       ...revised,
-      restNotJudged('the last phase only retried the operations that the cluster had not served', tookUs),
+      restNotJudged(
+        'after the load had ended, Assay only retried the operations that the cluster had not served',
+        tookUs,
+      ),
     ];
   }
   const owner = failure?.weight === 'invalid' ? OWNERS[failure.rule] : undefined;
@@ -135,7 +138,7 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   if (warnings.length > 0) {
     return { ...base, verdict: 'valid', caveat: 'warning', summary: `Without load, ${warnings.join('; ')}.` };
   }
-  if (!settled) return restNotJudged(run.excuse ?? 'the nodes were not asked', tookUs);
+  if (!settled) return restNotJudged(run.excuse ?? 'Assay did not wait for the nodes to agree', tookUs);
   const spared = run.promisesLoneRequests && run.health.copied.size > 0 ? NO_LONE_REQUESTS : '';
   const lone = loneRequests.passed.size > 0 ? ` ${loneRequests.held}` : spared;
   return {

@@ -42,7 +42,10 @@ export function findRegisterAnomalies(scan: Scan, findings: Findings): void {
       report('G1a', (names) => `which the aborted ${names.of(writer)} had written`);
       findDirtyUpdate(scan, operation, writer, findings);
     } else if (intermediate[version] === 1) {
-      report('G1b', (names) => `an intermediate value, which ${names.of(writer)} overwrote itself`);
+      report(
+        'G1b',
+        (names) => `an intermediate value, which ${names.of(writer)} overwrote later in the same transaction`,
+      );
     }
   }
 }
@@ -84,8 +87,8 @@ type Assumption = CyclicVersions['assumption'];
 /** For each assumption: what determines the order of a register's versions, in the words of the story. */
 const SOURCE_OF_ORDER: Readonly<Record<Assumption, string>> = {
   'writes-follow-reads': 'what transactions read before they wrote',
-  sequential: 'the order in each process',
-  linearizable: 'the order in real time',
+  sequential: 'the sequence of transactions in each process',
+  linearizable: 'the times at which the transactions began and ended',
 };
 
 /** Levels that imply each assumption. If undefined, the levels of the anomaly's kind apply. */

@@ -232,7 +232,8 @@ export class TransactionLog {
   private isWrite(f: string, invokeUs: number): boolean {
     if (f === 'r') return false;
     const write = this.model === 'list-append' ? 'append' : 'w';
-    if (f !== write) throw unreadable(invokeUs, `a ${this.model} transaction has "r" and "${write}", but no "${f}"`);
+    if (f !== write)
+      throw unreadable(invokeUs, `a ${this.model} transaction may contain "r" and "${write}", but not "${f}"`);
     return true;
   }
 

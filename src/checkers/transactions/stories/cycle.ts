@@ -138,7 +138,7 @@ function versionSentence(log: TransactionLog, names: TransactionNames, step: Ste
     const met = did(other, written) === 'written' ? 'wrote' : 'read';
     return `${shared}${names.short(one)} had ${did(one, state)} ${key} = ${value(state)} before ${names.short(other)} ${met} ${value(written)}${source}`;
   }
-  return `${key} had the value that ${names.short(step.from)} read before the one that ${names.short(step.to)} wrote`;
+  return `the value that ${names.short(step.from)} read from ${key} is older than the value that ${names.short(step.to)} wrote`;
 }
 
 /** The first and the last version of the key that the transaction read or wrote. `INITIAL` is the initial value. */

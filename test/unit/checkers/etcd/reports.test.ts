@@ -44,14 +44,29 @@ describe('a read of an older revision', () => {
   });
 
   it.each([
-    ['a value that nobody wrote', range('a', '', 2), listed(1, ['a', '9', 2]), 'made that revision with put(a, 1)'],
-    ['a later value', range('a', '', 3), listed(1, ['a', '3', 4]), 'a of revision 4 in the store of revision 3'],
+    ['a value that nobody wrote', range('a', '', 2), listed(1, ['a', '9', 2]), 'created that revision with put(a, 1)'],
+    [
+      'a later value',
+      range('a', '', 3),
+      listed(1, ['a', '3', 4]),
+      'a at revision 3, but with the later mod revision 4',
+    ],
     ['an earlier value', range('a', '', 4), listed(1, ['a', '1', 2]), 'a was put again at revision 4'],
     ['a list without a key', range('a', 'z', 3), listed(1, ['a', '1', 2]), 'b'],
     ['a key missing', range('b', '', 4), listed(0), 'nothing could have deleted it since revision 3'],
     ['a wrong count', range('a', 'z', 3, 1), listed(3, ['a', '1', 2]), 'count 3'],
-    ['more than the limit', range('a', 'z', 3, 1), listed(2, ['a', '1', 2], ['b', '2', 3]), 'does not match its range'],
-    ['keys out of order', range('a', 'z', 3), listed(2, ['b', '2', 3], ['a', '1', 2]), 'does not match its range'],
+    [
+      'more than the limit',
+      range('a', 'z', 3, 1),
+      listed(2, ['a', '1', 2], ['b', '2', 3]),
+      'does not match the requested range',
+    ],
+    [
+      'keys out of order',
+      range('a', 'z', 3),
+      listed(2, ['b', '2', 3], ['a', '1', 2]),
+      'does not match the requested range',
+    ],
     ['a future revision', range('a', '', 9), { ...listed(0), Revision: 5, Error: '' }, 'the store was at revision 5'],
   ])('is invalid with %s', async (_, request, answer, said) => {
     expect(await after([request, answer])).toMatchObject({
@@ -151,7 +166,7 @@ describe('a watch', () => {
   it('must agree with other watches, also without any operation', async () => {
     expect((await judge([watch({}, [a1], [b2]), watch({}, [a1])])).watches).toMatchObject({ caveat: 'not-judged' });
     expect((await judge([watch({}, [a1], [b2]), watch({}, [a1], [a3])])).watches?.anomalies[0]).toMatchObject({
-      title: 'the watch of all keys from revision 2 (report.json:2) skipped put(b, 2) of revision 3',
+      title: 'the watch of all keys from revision 2 (report.json:2) skipped put(b, 2) at revision 3',
     });
   });
 

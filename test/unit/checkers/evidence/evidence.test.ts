@@ -41,7 +41,7 @@ it('operations without a fault in force are not enough evidence', async () => {
 it('a fault whose probe failed makes the run unknown', async () => {
   const failed = await judge(...START, kill(20, 1, 'inject', false), leads(25, 'n2', 2), ...work(30));
   expect(failed.verdict).toBe('unknown');
-  expect(failed.summary).toMatch(/no fault of kill was confirmed.*n1 still answers/);
+  expect(failed.summary).toMatch(/no fault injected by kill was confirmed.*n1 still answers/);
 });
 
 it('a heal whose probe failed makes the run unknown', async () => {
@@ -106,7 +106,7 @@ it('a run in which only a small share of the operations succeeded is unknown', a
     const checker = evidence({ nemeses: [], expectLeaderChange: false, ratePerSecond, dropped: () => dropped });
     return (await checkEvents(run, [checker], 1000))[0];
   };
-  expect((await judgeAt(200, 390))?.summary).toMatch(/too busy for 200 operations a second\. .* --rate 5 /);
+  expect((await judgeAt(200, 390))?.summary).toMatch(/could not keep up with 200 operations a second\. .* --rate 5 /);
   expect((await judgeAt(200))?.summary).not.toContain('--rate');
   expect(await judgeAt(109)).toMatchObject({ verdict: 'valid' });
   expect(await judgeAt(110)).toMatchObject({

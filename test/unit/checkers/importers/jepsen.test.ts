@@ -154,7 +154,7 @@ describe('EDN maps', () => {
       ['[1 :invoke]', /h, line 2, column 2: not an operation/],
       ['{:process 1 :type :ok :f :read}', /line 2.*process 1 has no open operation/],
       ['{:process 0 :type :ok :f :write}', /line 2.*invoked "read" in line 1, not "write"/],
-      ['{:process 0 :type :invoke :f :read}', /line 2.*before the one in line 1 has returned/],
+      ['{:process 0 :type :invoke :f :read}', /line 2.*before its operation in line 1 has returned/],
       ['}', /line 2, column 1: this bracket was never opened/],
       [
         '{:process 1 :type :invoke :f :write :value "a',
@@ -216,7 +216,7 @@ describe("lines of Jepsen's log", () => {
     expect(() => imported('0\t:invoke\t:read\tnil\n0\t:ok\t:read\t[1\n')).toThrow(/line 2, column 1: the value/);
     const { events, notes } = imported('0\t:invoke\t:read\tnil\n0\t:ok\t:read\t[1');
     expect(events).toHaveLength(1);
-    expect(notes.join()).toContain('line 2, the last: it is cut off');
+    expect(notes.join()).toContain('the last line (2): it is cut off');
   });
 });
 
@@ -332,7 +332,7 @@ describe('records without a field "process"', () => {
   it('are rejected if no known field identifies the client; the error lists their fields', () => {
     const who = '"who":1';
     expect(() => imported([record('invoke', who), record('invoke', who)].join('\n'))).toThrow(
-      /line 2, column 1: .*no "process" tells their clients apart: the record has type, f, who/,
+      /line 2, column 1: .*no "process" field tells their clients apart\. The record has the fields type, f, who/,
     );
   });
 });

@@ -52,7 +52,7 @@ describe('the order by time', () => {
     const { steps, times, notes } = told(raced, 'times');
     expect(steps).toBe('0+ 1+ 1- 2+ 0-');
     expect((times[3] as number) > (times[2] as number)).toBe(true);
-    expect(notes).toContain('used the order of :index');
+    expect(notes).toContain('ordered the records by :index');
   });
 
   it('is used if the index was only added after files were joined', () => {
@@ -63,7 +63,7 @@ describe('the order by time', () => {
   it('reveals two clients with the same number, or two runs', () => {
     const run = [record(0, 'invoke', 1000), record(0, 'ok', 9000)];
     expect(() => told([...run, ...run.map((text) => text.replace('1000', '2000'))], 'times')).toThrow(
-      /line 3, column 1: according to the times, process 0 invokes .* several runs, or several clients with the same number/,
+      /line 3, column 1: according to the timestamps, process 0 invokes .* several runs, or several clients with the same number/,
     );
   });
 });

@@ -130,7 +130,7 @@ describe('the checker of ledgers', () => {
     expect(taken.anomalies[0]?.story.slice(1)).toEqual([
       'from 0.020 s: process 1 transferred 30 from alice to bob, no answer yet.',
       '0.030 s to 0.040 s: process 2 read alice = 70, bob = 100 in k1 (total 170). This is the violation.',
-      '30 were taken from alice but are not in bob. With both halves of the transfer, or neither, all balances would be correct.',
+      'An amount of 30 was taken from alice but not added to bob. With both halves of the transfer, or neither, all balances would be correct.',
       'A transfer changes both accounts at the same moment, so the total never changes.',
     ]);
     const given = await judge(...moving, ...read(30, 40, 2, { alice: 100, bob: 130 }));

@@ -243,7 +243,7 @@ describe('the story of a violation', () => {
     const result = await register(...write(0, 10, 1, 41), ...write(20, 30, 1, 42), ...read(40, 50, 3, 41));
     const story = result.anomalies[0]?.story ?? [];
     expect(story).toContain(
-      'Before 0.050 s, the history of k2 was linearizable: 2 operations had returned, and k2 may have held 42.',
+      'Before 0.050 s, the history of k2 was linearizable: 2 operations had returned. In one valid order, k2 then held 42.',
     );
     expect(story.at(-1)).toMatch(/^The history still satisfies: sequential consistency of all keys, /);
     expect(story.at(-1)).toContain('monotonic reads');

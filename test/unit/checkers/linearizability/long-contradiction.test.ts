@@ -23,7 +23,7 @@ async function judged(promise: Consistency) {
 
 it('names only the answers that contradict a weaker model, not every update between them', async () => {
   expect((await judged('linearizable'))?.story.at(-1)).toBe(
-    'The history also violates sequential consistency of all keys, sequential consistency of each key, monotonic reads. Counterexample: process 20: read() = 60, then read() = 1; 60 more operations are not shown; no order of the versions explains these answers.',
+    'The history also violates sequential consistency of all keys, sequential consistency of each key, monotonic reads. Counterexample: process 20: read() = 60, then read() = 1; 60 more operations are not shown; no order of the updates explains these results.',
   );
 });
 

@@ -67,7 +67,7 @@ it('a leader that serves clients may not be replaced while a minority is paused'
   expect(result.verdict).toBe('invalid');
   expect(result.anomalies.map(({ kind }) => kind)).toEqual(['needless-leader-change']);
   expect(result.anomalies[0]?.title).toBe(
-    'n2 became leader at 3.800 s needlessly: n1 and n2 were healthy and connected, and served clients',
+    'n2 became leader at 3.800 s, although no leader change was needed: n1 and n2 were healthy and connected, and served clients',
   );
 });
 
@@ -123,7 +123,7 @@ it('beside a partial partition, only outages count, and only if the system promi
   expect((await judgeWith(promise, ...outage)).summary).toContain('although n1 and n2 were healthy and connected');
   expect((await judge(...outage)).verdict).toBe('valid');
   expect((await judgeWith(promise, ...cut, ...served(0, 30_000), leads(9000, 'n2', 2))).summary).toMatch(
-    /It served clients\.$/,
+    /The majority served clients\.$/,
   );
 });
 

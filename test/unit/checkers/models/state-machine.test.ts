@@ -88,7 +88,7 @@ describe("a user's state machine", () => {
       '0.000 s to 0.001 s: process 1: push("a,b").',
       '0.002 s to 0.003 s: process 2: pop() = "a", which no order explains.',
       'No order of these operations explains all their results.',
-      'Before 0.003 s, the history of k was linearizable: 1 operation had returned, and k may have been ["a,b"]. In that state, the model returns pop() = "a,b".',
+      'Before 0.003 s, the history of k was linearizable: 1 operation had returned. In one valid order, k then was ["a,b"]. In that state, the model returns pop() = "a,b".',
     ]);
   });
 
@@ -182,7 +182,7 @@ describe('a state machine that breaks its contract gives no verdict, but an erro
     ['holds a function', { initial: { next: () => 1 } }],
     ['holds an instance of Date', { initial: [new Date(0)] }],
     ['private member', { initial: new Secret(), apply: (secret: Secret) => outcomes.ok(secret.add()) }],
-    ['needs an object as initial', { initial: 0 }],
+    ['needs an `initial` object', { initial: 0 }],
   ])('%s', async (message, change) => {
     await expect(judge({ ...STACK, ...change } as StateMachine, push(0, 'a'))).rejects.toMatchObject({
       code: 'plugin',

@@ -43,7 +43,7 @@ describe('the digests of the replicas', () => {
     const { anomalies } = judged([equal, ...between, ...others, ...DIFFERENT]).conclude();
     expect(anomalies[0]?.story.slice(0, 2)).toEqual([
       'The states first differ at index 9: the digests were still equal at index 8.',
-      'From 0.500 s to 1.000 s, when these indexes were first reported, clients had 1 update acknowledged: write k 2. The outcome of 1 more is unknown.',
+      'From 0.500 s to 1.000 s, when these indexes were first reported, clients had 1 update acknowledged: write k 2. The outcome of 1 more update is unknown.',
     ]);
     expect(judged(DIFFERENT).conclude().anomalies[0]?.story[0]).toMatch(
       /^The states first differ at index 9 or before/,
@@ -98,7 +98,9 @@ describe('the digests of the replicas', () => {
 
   it('are counted once each, and a node that was left out is named', () => {
     const { summary, facts } = judged([twice(1, 'n1', 'a'), twice(3, 'n2', 'a'), once(3, 'n3', 8, 'c')]).conclude();
-    expect(summary).toContain('2 digests of their states were compared, at 1 index, and were equal. None of n3 was');
+    expect(summary).toContain(
+      '2 digests of their states were compared, at 1 index, and were equal. No digest from n3 was',
+    );
     expect(facts).toMatchObject({ digests: 3, digestsCompared: 2 });
   });
 

@@ -16,7 +16,7 @@ describe('a node that returns with less', () => {
     expect(judge.conclude()).toMatchObject({
       verdict: 'valid',
       summary: expect.stringContaining(
-        'n2 had reported the commit index 216, and restarted with a log that ended at 121',
+        'n2 had reported the commit index 216, and restarted with a log that ended at index 121',
       ),
       suspect: { node: 'n2', timeUs: 3e6, lacksEntries: true },
     });

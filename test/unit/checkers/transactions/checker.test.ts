@@ -87,7 +87,7 @@ describe('the checker of transactions', () => {
     expect(blind).toMatchObject({ verdict: 'unknown', anomalies: [] });
     expect(blind.summary).toMatch(/^Undecided: no committed transaction read anything/);
     await expect(judge(LISTS, ...committed(0, 10, 1, [['w', 'x', 1]]))).rejects.toThrow(
-      /has "r" and "append", but no "w"/,
+      /may contain "r" and "append", but not "w"/,
     );
     await expect(judge(LISTS, ...committed(0, 10, 1, 7))).rejects.toThrow(/a txn needs a list of/);
     await expect(judge(LISTS, ...committed(0, 10, 1, [['r', 'x', 7]]))).rejects.toThrow(/must return a list, not 7/);

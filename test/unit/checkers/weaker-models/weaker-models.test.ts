@@ -85,7 +85,7 @@ describe('weaker models', () => {
     expect(weakerModels(casRegister(), history)[2]).toMatchObject({
       operations: [0, 1],
       minimal: true,
-      reason: 'process 0: write(1), then read() = null; no order of the versions explains these answers',
+      reason: 'process 0: write(1), then read() = null; no order of the updates explains these results',
     });
   });
 
@@ -120,7 +120,7 @@ describe('weaker models', () => {
     expect(all).not.toHaveProperty('key');
     expect(all?.reason).toBe(
       'process 0: write(1) on "x", then read() = null on "y"; process 1: write(1) on "y", then read() = null on "x"; ' +
-        'no order of the versions explains these answers',
+        'no order of the updates explains these results',
     );
   });
 
@@ -136,7 +136,7 @@ describe('weaker models', () => {
     for (const { verdict, operations, reason } of results) {
       expect(verdict).toBe('violated');
       expect(operations).toEqual([2]);
-      expect(reason).toBe('process 1: read() = 7; nobody wrote 7');
+      expect(reason).toBe('process 1: read() = 7; no client successfully wrote 7');
     }
   });
 
@@ -189,7 +189,7 @@ describe('the verdict is unknown, with the reason,', () => {
       'unknown',
       'unknown',
     ]);
-    expect(results[2]?.reason).toBe('not defined for a fifo-queue: none of the operations only reads');
+    expect(results[2]?.reason).toBe('not defined for a fifo-queue: there is no read-only operation');
   });
 
   it('if time runs out', () => {
@@ -210,9 +210,9 @@ describe('the verdict is unknown, with the reason,', () => {
 describe('a report', () => {
   it('has one line for each model', () => {
     expect(describeWeakerModels(weakerModels(casRegister(), [write(3, 5), read(3, null)]))).toEqual([
-      'Sequential consistency (all keys): violated; process 3: write(5), then read() = null; no order of the versions explains these answers.',
-      'Sequential consistency (each key): violated; process 3: write(5), then read() = null; no order of the versions explains these answers.',
-      'Read your writes: violated; process 3: write(5), then read() = null; no order of the versions explains these answers.',
+      'Sequential consistency (all keys): violated; process 3: write(5), then read() = null; no order of the updates explains these results.',
+      'Sequential consistency (each key): violated; process 3: write(5), then read() = null; no order of the updates explains these results.',
+      'Read your writes: violated; process 3: write(5), then read() = null; no order of the updates explains these results.',
       'Monotonic reads: holds; an order explains every answer.',
       'Monotonic writes: holds; an order explains every answer.',
       'Writes follow reads: holds; an order explains every answer.',

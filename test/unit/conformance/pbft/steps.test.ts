@@ -202,7 +202,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     await diverges(
       'AcceptPrePrepare',
       [turns('n3'), receive('n2', 'n3', prePrepare(0, 4, 'd4', 'n3')), accepted],
-      'only one from n1, the primary of view 0; this one is from n3',
+      'only a pre-prepare from n1, the primary of view 0; this one is from n3',
     );
     await diverges(
       'AcceptPrePrepare',
@@ -255,7 +255,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     await diverges(
       'HandleNewView',
       withChanged(IN_VIEW_1, 'n4', 'AcceptPrePrepare', { digest: 'd33' }),
-      'only digest d3, with which view 1 begins',
+      'only digest d3, which the NEW-VIEW for view 1 assigns',
     );
     await diverges(
       'HandleNewView',
@@ -280,7 +280,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     await diverges(
       'PrePrepare',
       [...proposes(4), accepts('n2', 0, 4), send('n2', 'n3', prePrepare(0, 4, 'd4', 'n2'))],
-      'no pre-prepare of n2 in view 0, whose primary is n1',
+      'no pre-prepare from n2 in view 0, whose primary is n1',
     );
     await diverges(
       'AcceptPrePrepare',
@@ -290,7 +290,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     await diverges(
       ['AcceptPrePrepare', 'SendAgain'],
       [...proposes(4), send('n1', 'n3', prepare('n1', 0, 4))],
-      'no PREPARE of n1 in view 0, whose primary is n1',
+      'no PREPARE from n1 in view 0, whose primary is n1',
     );
     // Checkpoint 4 became stable while the PREPARE for sequence number 3 waited for the disk.
     await steps([...orders(4), send('n2', 'n3', prepare('n2', 0, 3))]);
@@ -601,7 +601,7 @@ describe('view changes', () => {
       ...toward(node, view).map((line) => line),
       receive('n2', node, viewChange(node, view, 2, [claim(3, 0)])),
     ];
-    const skips = 'only view 1, or a later one for which it received 2 VIEW-CHANGEs';
+    const skips = 'only view 1, or a later view for which it received 2 VIEW-CHANGEs';
     await diverges('HandleViewChange', [leaves('n2', 2)], skips);
     const two = (node: string) => [leaves(node, 1), ...asked(node, 2)];
     await diverges('HandleViewChange', [...two('n3'), leaves('n2', 2)], skips);
@@ -723,7 +723,7 @@ describe('new views', () => {
     await diverges(
       'NewView',
       [...left, ...multicast('n3', newView(1, changes, THIRD, 'n3'), [])],
-      'only one from n2, the primary of view 1; this one is from n3',
+      'only a pre-prepare from n2, the primary of view 1; this one is from n3',
     );
   });
 
@@ -921,24 +921,32 @@ describe('Recover', () => {
     await diverges(
       'Recover',
       [found({ slots: [] })],
-      'only with digest d3 at sequence number 3 accepted in view 0 or later',
+      'with the vote that it had sent: digest d3 at sequence number 3, accepted in view 0 or later',
     );
     await diverges(
       'Recover',
       [found({ slots: [slot(3, 0, null)] })],
-      'at sequence number 3 prepared in view 0 or later',
+      'at sequence number 3, prepared in view 0 or later',
     );
     await diverges(
       'Recover',
       [found({ slots: [slot(3, 0, { view: 0, digest: 'd3' }, 'd33')] })],
-      'only with digest d3 at sequence number 3',
+      'with the vote that it had sent: digest d3 at sequence number 3',
     );
     await steps([...proposes(4), accepts('n2', 0, 4), found()]);
     const voted = [...proposes(4), accepts('n2', 0, 4), ...multicast('n2', prepare('n2', 0, 4), [])];
-    await diverges('Recover', [...voted, found()], 'only with digest d4 at sequence number 4 accepted in view 0');
+    await diverges(
+      'Recover',
+      [...voted, found()],
+      'with the vote that it had sent: digest d4 at sequence number 4, accepted in view 0',
+    );
     await steps([...voted, found({ slots: [slot(3, 0, { view: 0, digest: 'd3' }), slot(4, 0)] })]);
     // The votes from before an earlier restart count too.
-    await diverges('Recover', [found(), found({ slots: [] })], 'only with digest d3 at sequence number 3');
+    await diverges(
+      'Recover',
+      [found(), found({ slots: [] })],
+      'with the vote that it had sent: digest d3 at sequence number 3',
+    );
   });
 
   it('a restarted replica finds at least the view and the checkpoint that it had announced', async () => {

@@ -54,7 +54,7 @@ describe('a mistake in a specification is an error, and no verdict', () => {
     [/more than one action or handler is called Take/, relay({ name: 'Take' })],
     [/no step can be called Send/, relay({ name: 'Send' })],
     [/Pass needs a function effect/, relay({ effect: undefined as never })],
-    [/as many nodes as bounds.nodes says: 3, not 1/, relay({}, { initial: { nodes: [runner] } })],
+    [/the length 3, to match bounds.nodes, but has the length 1/, relay({}, { initial: { nodes: [runner] } })],
     [/relay has no invariants/, relay({}, { invariants: [] })],
     [
       /must return what defineSpecification/,

@@ -134,7 +134,7 @@ describe('the invariants of states', () => {
     expect(told([{ ...committed, ...prepared }])).toEqual([
       [
         'CommittedImpliesPrepared',
-        'n1 committed sequence number 1 in view 1, which has prepared at only 1 of the honest replicas',
+        'n1 committed sequence number 1 in view 1, but the request has prepared at only 1 of the honest replicas',
       ],
     ]);
     expect(broken([committed, prepared, prepared])).toEqual([]);
@@ -154,10 +154,16 @@ describe('the invariants of states', () => {
     const committed = { committed: [at(1, 0, 0)], ...prepared };
     const entered = (...slots: Slot[]) => ({ ...prepared, view: 1, slots });
     expect(told([committed, entered()])).toEqual([
-      ['NewViewJustified', 'n1 committed r1 at sequence number 1 in view 0, but n2 entered view 1 with nothing there'],
+      [
+        'NewViewJustified',
+        'n1 committed r1 at sequence number 1 in view 0, but n2 entered view 1 with nothing at that sequence number',
+      ],
     ]);
     expect(told([committed, entered(slot(1, null))])).toEqual([
-      ['NewViewJustified', 'n1 committed r1 at sequence number 1 in view 0, but n2 entered view 1 with null there'],
+      [
+        'NewViewJustified',
+        'n1 committed r1 at sequence number 1 in view 0, but n2 entered view 1 with null at that sequence number',
+      ],
     ]);
     expect(broken([committed, entered(slot(1, 0))])).toEqual([]);
     expect(broken([committed, { ...entered(), active: false }])).toEqual([]);

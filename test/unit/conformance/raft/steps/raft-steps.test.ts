@@ -71,7 +71,7 @@ describe('raftSteps', () => {
       'Before event 2 of n3, at 0.037 s, it was follower in term 0, no vote, log to index 0 of term 0, commit index 0, applied 0.',
       'According to the specification, n3 was expected to leave its log unchanged, because the last message brought no new entries that it may accept.',
       'What happened: n3 put 1 entry of term 1 at index 1 of its log.',
-      'AcceptAppendEntriesRequest (§5.3): A server follows the leader of its term. It drops conflicting entries, appends the entries that it lacks, and commits up to the last of them what the leader has committed.',
+      'AcceptAppendEntriesRequest (§5.3): A server follows the leader of its term. It drops conflicting entries and appends the entries that it lacks. It advances its commit index to leaderCommit, but not past the last entry in the message.',
     ]);
   });
 

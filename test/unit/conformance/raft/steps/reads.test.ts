@@ -158,8 +158,10 @@ describe('steps of reads', () => {
     const { anomalies } = await judgeSteps([...LEGAL, takes('n1', 1, 4, 2, 2), serves('n1', 1, 'read-index', 2, 4)]);
     expect(anomalies[0]?.title).toBe('n1 served a read by read-index at index 2 (event 21 of n1)');
     expect(anomalies[0]?.story[1]).toBe(
-      'According to the specification, n1 was expected to serve read 4 only once a majority of n1, n2, n3 has answered round 2 or a later one; n1 had.',
+      'According to the specification, n1 was expected to serve read 4 only once a majority of n1, n2, n3 has answered round 2 or a later one; n1 had answered.',
     );
-    expect(anomalies[0]?.story[3]).toMatch(/^ReadIndex \(thesis §6\.4\): A leader answers a read without the log when/);
+    expect(anomalies[0]?.story[3]).toMatch(
+      /^ReadIndex \(thesis §6\.4\): A leader answers a read without the log on three conditions/,
+    );
   });
 });
