@@ -76,7 +76,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   }
   if (verdict === 'unknown') {
     const summary = `The servers' logs contain too little information to check them against Raft's specification.${missing}`;
-    const reason = decisive[0]?.summary ?? 'They mention no Raft group.';
+    const reason = decisive[0]?.summary ?? 'The logs mention no Raft group.';
     return { ...common, verdict: 'valid', caveat: 'not-judged', summary, facts: { ...facts, reason } };
   }
   const rules = factsNamed('checked ', facts).length;

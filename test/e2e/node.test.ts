@@ -79,7 +79,7 @@ describe('a node that cannot start reports the reason in one line', () => {
       try {
         const { exitCode, log } = await runNode({ ...config, [port]: taken });
         expect(log).toContain(`cannot listen on 127.0.0.1:${taken} for ${port === 'clientPort' ? 'clients' : 'peers'}`);
-        expect(log).toContain('another process listens there');
+        expect(log).toContain('another process is using that port');
         expect(exitCode).toBe(255);
         expect(readFileSync(join(folder, 'trace.ndjson'), 'utf8')).toBe('');
       } finally {

@@ -21,7 +21,7 @@ describe('assay spec trace --spec FILE.qnt', () => {
     const invariants = ['--invariant', 'Agreement', '--invariant', 'NobodyAborts'];
     const { stdout, stderr, exitCode } = await check(EXAMPLE, '--spec', 'commit.qnt', '--main', 'two', ...invariants);
     expect(stderr + stdout).toBe(`valid: 4 trace events of 2 nodes in log.ndjson
-  valid quint-steps: All 4 steps are allowed by two in commit.qnt. Values of variables that agree: 2. Agreement and NobodyAborts hold in every state.`);
+  valid quint-steps: All 4 steps are allowed by two in commit.qnt. Recorded values that match the specification: 2. Agreement and NobodyAborts hold in every state.`);
     expect(exitCode).toBe(0);
   });
 

@@ -164,7 +164,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
 
   /** Checks that the handler `name` took the last step, and refuses the current event otherwise. */
   handledBy(name: string): void {
-    if (this.taken !== name) this.refuse(name, `not to take ${name} for the last message`);
+    if (this.taken !== name) this.refuse(name, `not to take the step ${name} in response to the last message`);
   }
 
   private step(counted: CountedRule<Node, Message, Shared>, input: unknown): Step<Node, Message> {
@@ -272,7 +272,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
       eventNumber,
       timeUs: cause.timeUs,
       allowed: () => `only to ${due()}`,
-      did: () => `${refusals.event(cause)}, and did not ${due()}, but next ${refusals.event(current)}`,
+      did: () => `${refusals.event(cause)}, and did not ${due()}. Instead, it ${refusals.event(current)}`,
     });
   }
 

@@ -89,7 +89,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
   }
 
   private hint(field: string, value: unknown): string {
-    return this.ids.includes(value as NodeId) ? `. If it is a node, list ${field} in nodeFields` : '';
+    return this.ids.includes(value as NodeId) ? `. If the value names a node, list ${field} in nodeFields` : '';
   }
 
   /** Replaces the node names in a value with the specification's node numbers. */

@@ -93,7 +93,7 @@ export class Refusals<Node, Message extends Addressed> {
     const to = nodeName(recorded.to);
     return (
       this.mapping.describeSend?.(specified, recorded) ??
-      `send ${to} ${specified ? this.message(specified) : `no ${recorded.type}, because no step has sent one`}`
+      `send ${to} ${specified ? this.message(specified) : `no ${recorded.type}, because none of its steps produced that message`}`
     );
   }
 

@@ -122,7 +122,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   const steps =
     unread + uncompared === 0
       ? `All ${consumed} are steps of the specification.`
-      : `Of ${consumed}, ${grouped(unread + uncompared)} had a message that could not be ${unread > 0 ? 'read' : 'compared'}. The others are steps of the specification.`;
+      : `Of ${consumed}, ${grouped(unread + uncompared)} had a message that could not be ${unread > 0 ? 'read' : 'compared'}. The other events are steps of the specification.`;
   const left = ofTraitors === 0 ? '' : ` Not checked: ${count(ofTraitors, 'event')} of traitors.`;
   return verdictOnTrace({
     checker: name,
@@ -139,7 +139,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
       doubtMissingStarts(silent, consumed),
       doubt,
       engine.schedule.steps === 0 &&
-        `No event of the trace took a step of the specification. The trace has ${consumed}.`,
+        `No event in the trace corresponds to a step of the specification. The trace has ${consumed}.`,
     ],
     ifValid: [
       steps + left,

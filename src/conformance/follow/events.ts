@@ -151,8 +151,8 @@ function requireRisingOrder(events: readonly ActionEvent[]): void {
     if (order < last)
       throw new AssayError(
         'bad-file',
-        `${place}: "order" falls from ${last} to ${order}`,
-        'Sort the events of each file.',
+        `${place}: "order" decreases from ${last} to ${order}`,
+        'Sort the events of each file by "order".',
       );
     last = order;
   }

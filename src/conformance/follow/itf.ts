@@ -43,6 +43,10 @@ export function eventsOfFiles(
     const states = itfStatesOf(records);
     if (states === undefined) return eventsOf(name, records, notes);
     if (files.length === 1) return eventsOfItf(name, states, init, step);
-    throw new AssayError('bad-argument', `${name} is a whole trace in ITF`, 'Check each such file alone.');
+    throw new AssayError(
+      'bad-argument',
+      `${name} is a whole trace in ITF format, so it cannot be combined with other files`,
+      'Check each ITF file separately.',
+    );
   });
 }

@@ -106,7 +106,7 @@ export function convertRaft(records: readonly Recorded[]): Converted {
 
 /** Says how much of the trace became steps. */
 export function conversionNote({ read, used }: Converted, steps: number, topic: string): string {
-  return `converted ${grouped(used)} of ${count(read, 'event')} to ${count(steps, 'step')} of plain Raft; the others change no term, vote or log, and were not checked (\`assay docs ${topic}\`)`;
+  return `converted ${grouped(used)} of ${count(read, 'event')} to ${count(steps, 'step')} of plain Raft; the other events change no term, vote or log, and were not checked (\`assay docs ${topic}\`)`;
 }
 
 /** If the conversion stopped early, the rest is unchecked, so a valid verdict becomes unknown. */
@@ -261,7 +261,7 @@ class Conversion {
     if (server.role !== 'leader') {
       const { from: leader, message } = receivedBy(server);
       if (message.term === server.term && (leader.role !== 'leader' || leader.term !== message.term)) {
-        return `${server.name} takes entries that ${leader.name} sent ahead while it led, and the specification sends one at a time`;
+        return `${server.name} accepts pipelined entries from the former leader ${leader.name}, but the specification sends only one entry at a time`;
       }
     }
     server.durable = { ...server.durable, lastIndex: Math.min(server.durable.lastIndex, from - 1) };
@@ -342,7 +342,7 @@ class Conversion {
 
   private server(name: string): Server {
     const server = this.servers.find((each) => each.name === name);
-    if (server === undefined) throw new Error(`it names the node ${name}, which records nothing`);
+    if (server === undefined) throw new Error(`the event names the node ${name}, which has no events in the trace`);
     return server;
   }
 }

@@ -187,7 +187,7 @@ export class Stories {
     const why =
       stop.kind === 'undecided' && stop.reason
         ? this.reason(stop.reason, stop.step).join(' ')
-        : `It has too many choices or results for the limit of ${count(this.maxStates, 'state')}. Record more of "state" or "picks" in the events, or raise --max-states.`;
+        : `The step has too many choices or results for the limit of ${count(this.maxStates, 'state')}. Record more of "state" or "picks" in the events, or raise --max-states.`;
     return `After ${progress}, ${step} could not be decided. ${why}`;
   }
 
@@ -212,7 +212,7 @@ export class Stories {
       case 'no-state':
         return [`${action} allows no state, so nothing was checked.`];
       case 'unassigned':
-        return [`It does not assign the variable ${reason.variable}.`];
+        return [`The action does not assign the variable ${reason.variable}.`];
       case 'other-action':
         return [`Here, ${this.stepName} does not take ${event.label}.`];
       case 'failed': {

@@ -75,7 +75,7 @@ function comparison(values: number | undefined): string[] {
   return [
     values === 0
       ? 'The events record no variable values, so no state was compared with the specification.'
-      : `Values of variables that agree: ${grouped(values)}.`,
+      : `Recorded values that match the specification: ${grouped(values)}.`,
   ];
 }
 

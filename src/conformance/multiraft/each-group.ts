@@ -74,7 +74,7 @@ function together(
   }
   const map = results.find(([group]) => group === 'map')?.[1];
   if (map === undefined) {
-    const summary = 'The trace has no steps of the group map, so no group was checked.';
+    const summary = 'The trace has no steps from the Raft group "map", so no group was checked.';
     return { checker, verdict: 'unknown', summary, anomalies: [], facts };
   }
   const [group, doubted] = results.find(([, { reason }]) => reason === 'harness') ?? ['map', map];

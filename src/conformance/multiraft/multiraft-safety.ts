@@ -10,10 +10,11 @@ import { verdictOnTrace } from '../verdict.js';
 import { Violations } from '../violations.js';
 
 const RULES = {
-  ServesOwnRanges: 'a group answers only for keys of the ranges that it has taken and not released',
-  TakesOnce: 'a group takes a range only once in a move, and only if it does not serve it already',
-  ReleasedBeforeTaken: 'a group takes a range only after the former group has released it in the same move',
-  TakenBeforeFinished: 'clients are sent to the new group only after it has taken the range',
+  ServesOwnRanges: 'a group serves a key only after taking over the key range, and before releasing that range',
+  TakesOnce: 'a group takes over a range only once per move, and never while already serving that range',
+  ReleasedBeforeTaken:
+    'a group takes over a range only after the previous owner has released the range in the same move',
+  TakenBeforeFinished: 'clients are sent to the new group only after that group has taken over the range',
 } as const;
 type Rule = keyof typeof RULES;
 

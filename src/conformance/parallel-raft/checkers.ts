@@ -51,7 +51,7 @@ export function parallelRaftCheckers(
       doubts: (consumed, { rules }) => ({
         doubt:
           rules.named('ExecuteEntry').times === 0 &&
-          `The trace matched trivially, because no node executed an entry. It has ${consumed}.`,
+          `Few rules were checked, because no node executed an entry. The trace has ${consumed}.`,
       }),
     }),
   );

@@ -139,7 +139,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       if (news) node.take('HandleCommit', news);
       const { committed } = node.state;
       if (indexes.every((index) => has(committed, index))) return;
-      const allowed = `to treat as committed what its leader has announced: ${indexesInWords(committed)}`;
+      const allowed = `to commit the entries that its leader announced as committed: ${indexesInWords(committed)}`;
       node.refuse('HandleCommit', allowed, { committed: withIndexes(committed, indexes) });
     },
     ExecuteEntries(node, { indexes }) {
@@ -218,7 +218,7 @@ function describeEvent(event: TraceEvent): string | undefined {
     case 'Vote':
       return `voted for ${event.candidate}`;
     case 'MergeLogs':
-      return `merged the logs of ${event.voters.join(', ')} to ${entriesInWords(event.entries)}`;
+      return `merged the logs of ${event.voters.join(', ')} into a log with ${entriesInWords(event.entries)}`;
     case 'BecomeLeader':
       return 'began to serve clients';
     case 'AdoptLog':

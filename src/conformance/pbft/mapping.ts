@@ -126,7 +126,7 @@ export function pbftMapping(
     const authors = unheard.map(({ replica }) => nodeName(replica)).join(', ');
     node.refuse(
       'NewView',
-      `only a NEW-VIEW with VIEW-CHANGEs that it received; it did not receive this one of ${authors}`,
+      `only a NEW-VIEW with VIEW-CHANGEs that it received; it did not receive the VIEW-CHANGE listed for ${authors}`,
     );
   }
 
@@ -308,7 +308,7 @@ export function pbftMapping(
         if (message.content.stable <= provedBy(state)) return node.send(message, 'ViewChange');
         return node.refuse(
           'ViewChange',
-          `only a VIEW-CHANGE with checkpoint ${state.low}, or a later one that others have proved`,
+          `only a VIEW-CHANGE with checkpoint ${state.low}, or with a later checkpoint that other replicas have proved stable`,
         );
       }
       if (node.trySend(message)) return;

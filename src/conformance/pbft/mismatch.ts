@@ -30,7 +30,7 @@ export function mismatchOf(counted: Content, real: readonly Content[]): Mismatch
 
 /**
  * Describes what actually arrived from the replicas whose votes were counted without a matching message: "it received
- * none from n3, and the one from n4 came with digest 5f2a".
+ * none from n3, and the vote from n4 was sent with digest 5f2a".
  *
  * @param hasRestarted whether only the messages since a restart are known
  */
@@ -43,7 +43,7 @@ export function whatCame(
   const none = `it received none from ${silent.join(', ')}${hasRestarted ? ' since its restart' : ''}`;
   const others = voters.flatMap((voter) => {
     const mismatch = mismatchFor(voter);
-    return mismatch ? [`the one from ${voter} came ${mismatch.exact}`] : [];
+    return mismatch ? [`the vote from ${voter} was sent ${mismatch.exact}`] : [];
   });
   return [...(silent.length > 0 ? [none] : []), ...others].join(', and ');
 }

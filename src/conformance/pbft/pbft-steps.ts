@@ -142,7 +142,7 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
     doubts: (consumed, { receipts: { total: receipts } }) => ({
       doubt:
         (receipts === 0 || coverage.times.executed === 0) &&
-        `The trace matched trivially: either no honest replica received a message, or none executed a batch. It has ${consumed}.`,
+        `Few rules were checked, because the honest replicas received no message or executed no batch. The trace has ${consumed}.`,
     }),
   });
   return {

@@ -29,19 +29,19 @@ export function describeEvent(traced: TracedEvent): string | undefined {
     case 'AcceptPrePrepare':
       return `accepted ${at} in view ${event.view}`;
     case 'AcceptBatch':
-      return `accepted ${count(event.requests.length, 'request')} as the batch of ${digest}`;
+      return `accepted ${count(event.requests.length, 'request')} as the batch with ${digest}`;
     case 'Prepared':
-      return `prepared ${at} in view ${event.view} with ${by}`;
+      return `prepared ${at} in view ${event.view} with votes from ${by}`;
     case 'CommittedLocal':
-      return `committed ${at} in view ${event.view} with ${by}`;
+      return `committed ${at} in view ${event.view} with votes from ${by}`;
     case 'LearnDecision':
-      return `accepted ${at}, as executed by ${by}`;
+      return `accepted ${at}, reported as executed by ${by}`;
     case 'Execute':
       return `executed ${at}`;
     case 'TakeCheckpoint':
       return `took checkpoint ${event.sequence}`;
     case 'StabilizeCheckpoint':
-      return `declared checkpoint ${event.sequence} stable with ${by}`;
+      return `declared checkpoint ${event.sequence} stable with votes from ${by}`;
     case 'InstallState':
       return `installed the state of checkpoint ${event.sequence} with ${digest}`;
     case 'StartViewChange':

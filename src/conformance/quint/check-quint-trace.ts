@@ -79,7 +79,7 @@ function checkConverted(converted: Converted, options: QuintTraceOptions, notes:
     if (!isOther) throw error;
     throw new AssayError(
       'bad-argument',
-      `the trace has steps of Assay's Raft, which are converted only to the actions of spec/raft/raft.qnt`,
+      `the trace has steps of Assay's Raft, and Assay can convert them only to the actions of spec/raft/raft.qnt`,
       `Pass that file or a copy of it to --spec, or convert the trace to the actions of ${options.spec}.`,
     );
   }

@@ -128,7 +128,7 @@ function requireAgreement(inits: readonly Step[]): void {
       const other = earlier.get(name) ?? { value, place: event.place };
       earlier.set(name, other);
       if (other.value.equals(value)) continue;
-      const problem = `${event.place}: ${name} of ${call.name} differs from that in ${other.place}`;
+      const problem = `${event.place}: ${name} of ${call.name} differs from the value in ${other.place}`;
       throw new AssayError('bad-file', problem, 'Pass only trace files that come from the same run.');
     }
   }
@@ -138,7 +138,7 @@ function laterStep(step: Step, init: string, through: Call | undefined): Step {
   const { place, action } = step.event;
   if (action === init) throw lateInit(step.event);
   if (step.isHidden && through === undefined) {
-    const wayOut = 'Name the action that calls it with --step, or export it from its module.';
+    const wayOut = 'Export the action from its module, or pass --step an action that calls this action.';
     throw new AssayError('unknown-name', `${place}: the main module cannot call ${action} directly`, wayOut);
   }
   return step;
@@ -202,7 +202,7 @@ function notesOf({ withOtherPicks, partialActions }: Follower): string[] {
   return [
     ...(first
       ? [
-          `the recorded picks do not lead to ${count(withOtherPicks.size, 'state')}, but other picks do (first: ${first.event.place})`,
+          `${count(withOtherPicks.size, 'state')} in the trace can be reached only with "picks" that differ from the recorded values (first: ${first.event.place})`,
         ]
       : []),
     ...[...partialActions].map(

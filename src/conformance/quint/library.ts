@@ -80,7 +80,7 @@ export function loadQuint(importers: readonly string[]): Quint {
     throw new AssayError(
       'plugin',
       `Quint cannot be loaded with version ${antlr} of its dependency antlr4ts`,
-      `Run: ${INSTALL}\nWith Yarn, add "resolutions": { "antlr4ts": "${ANTLR_VERSION}" } to package.json; with pnpm, add it to "overrides".`,
+      `Run: ${INSTALL}\nWith Yarn, add "resolutions": { "antlr4ts": "${ANTLR_VERSION}" } to package.json; with pnpm, add the same entry to "overrides".`,
       { cause },
     );
   }

@@ -99,7 +99,7 @@ export class Steps {
     if (given.length !== names.length || (byName && !names.every((name) => given.includes(name)))) {
       const takes = `${count(names.length, 'argument')}${names.length > 0 ? ` (${names.join(', ')})` : ''}`;
       const has = byName && given.length > 0 ? enumerated(given) : given.length;
-      const wayOut = `Give "args" as ${this.specification.placeOf(definition.id)} declares them.`;
+      const wayOut = `Make "args" match the parameters declared at ${this.specification.placeOf(definition.id)}.`;
       throw new AssayError('bad-file', `${action} takes ${takes}, but the event has ${has}`, wayOut);
     }
     const type = this.specification.typeOf(definition.id);
@@ -140,7 +140,7 @@ export class Steps {
     if (known !== undefined) return known;
     const parsed = parsePath(path);
     if (parsed === undefined)
-      throw new Misfit(`"${path}" is neither a variable nor a part of one, such as nodes[1].term`);
+      throw new Misfit(`"${path}" is neither a variable nor a path into a variable, such as nodes[1].term`);
     const { variable: name, selectors } = parsed;
     const variable = this.variableOf(name);
     let part: Part = { path: name, variable, selectors: [], type: (this.variables[variable] as Variable).type };

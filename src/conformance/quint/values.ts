@@ -64,7 +64,7 @@ export class Values {
           this.from(value, type.res, `${at}[${JSON.stringify(key)}]`),
         ]);
         const map = make.mkMap(entries);
-        return map.toMap().size === entries.length ? map : fail('a map that has each key once');
+        return map.toMap().size === entries.length ? map : fail('a map without duplicate keys');
       }
       case 'rec': {
         const { fields, isOpen } = fieldsOf(type.fields);
@@ -91,7 +91,7 @@ export class Values {
       case 'oper':
         throw new Misfit(`${at} is an operator, which JSON cannot express`);
       default:
-        return this.from(json, shapeOf(json) ?? fail('a value of Quint'), at);
+        return this.from(json, shapeOf(json) ?? fail('a Quint value'), at);
     }
   }
 

@@ -29,7 +29,7 @@ export function describeChange(variable: keyof Server, server: Server, former: u
   switch (variable) {
     case 'currentTerm':
       return isKept
-        ? `stay in term ${currentTerm}, because the last message shows no later one`
+        ? `stay in term ${currentTerm}, because the last message has no later term`
         : `enter term ${currentTerm}`;
     case 'state':
       return `become a ${roleOf(server)}`;
@@ -43,7 +43,7 @@ export function describeChange(variable: keyof Server, server: Server, former: u
       return 'campaign';
     case 'commitIndex':
       return isKept
-        ? `keep its commit index ${commitIndex}, because the last message commits no more of its log`
+        ? `keep its commit index ${commitIndex}, because the last message does not allow a higher commit index`
         : `advance its commit index to ${commitIndex}`;
     case 'log': {
       if (isKept) return 'leave its log unchanged, because the last message brought no new entries that it may accept';
@@ -80,7 +80,7 @@ export function describeFollowing(server: Server, sender: number | undefined): s
 export function describeWait(message: RaftMessage, server: Server): string {
   const { currentTerm, votedFor } = diskOf(server);
   const disk = `term ${currentTerm}, ${voteInWords(votedFor)} and its log up to index ${durableIndexOf(server)}`;
-  return `send this only once ${unsynced(message, server, false) ?? 'it'} is durable; its disk had ${disk}`;
+  return `send this message only once ${unsynced(message, server, false) ?? 'it'} is durable; its disk had ${disk}`;
 }
 
 /**
@@ -91,7 +91,7 @@ export function describeSend(specified: RaftMessage | undefined, recorded: RaftM
   if (specified === undefined) {
     if (recorded.type === 'RequestVoteRequest') return 'ask for no votes, because it has not campaigned in that term';
     if (recorded.type === 'PreVoteRequest') return 'ask for no pre-votes, because it has not become a pre-candidate';
-    return 'send no such answer, because no request is waiting for one';
+    return 'send no response, because it has no unanswered request of that type';
   }
   const { round, sentAt = LONG_AGO } = specified as Stamp;
   const inRound = round === undefined ? '' : ` and round ${round}`;
@@ -105,7 +105,7 @@ function purposeOf(message: RaftMessage): string {
     case 'AppendEntriesResponse':
       return message.success
         ? `accept the entries up to index ${message.matchIndex}`
-        : `reject what follows index ${message.prevLogIndex}, with conflicting term ${message.conflictTerm} and conflicting index ${message.conflictIndex}`;
+        : `reject the entries after index ${message.prevLogIndex}, with conflicting term ${message.conflictTerm} and conflicting index ${message.conflictIndex}`;
     case 'InstallSnapshotResponse':
       return message.wanted
         ? `ask for the snapshot up to index ${message.wanted.index} from character ${message.wanted.offset} on`
@@ -114,9 +114,9 @@ function purposeOf(message: RaftMessage): string {
     case 'PreVoteResponse':
       return `${message.voteGranted ? 'grant' : 'refuse'} the ${message.type === 'PreVoteResponse' ? 'pre-vote' : 'vote'}`;
     case 'PreVoteRequest':
-      return `ask for pre-votes with its log to index ${message.lastLogIndex} of term ${message.lastLogTerm}`;
+      return `ask for pre-votes with a log that ends at index ${message.lastLogIndex} of term ${message.lastLogTerm}`;
     case 'RequestVoteRequest':
-      return `ask for votes with the log of its candidacy, to index ${message.lastLogIndex} of term ${message.lastLogTerm}, ${message.transfer ? 'as told' : 'not told'} by its leader`;
+      return `ask for votes with lastLogIndex ${message.lastLogIndex} and lastLogTerm ${message.lastLogTerm}, ${message.transfer ? 'with' : 'without'} the leadership-transfer flag`;
     default:
       return `send ${message.type}`;
   }

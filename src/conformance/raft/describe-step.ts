@@ -16,13 +16,13 @@ export function describeStep(event: BuiltInStep): string {
     case 'UpdateTerm':
       return `entered term ${event.term}`;
     case 'BecomeFollower':
-      return `became a follower of ${event.leader ?? 'no leader'} in term ${event.term}`;
+      return `became a follower ${event.leader ? `of ${event.leader}` : 'without a known leader'} in term ${event.term}`;
     case 'BecomePreCandidate':
       return `asked for pre-votes in term ${event.term}`;
     case 'BecomeCandidate':
       return `campaigned in term ${event.term}`;
     case 'BecomeLeader':
-      return `became leader of term ${event.term} by the votes of ${event.voters.join(', ') || 'nobody'}`;
+      return `became leader of term ${event.term} with votes from ${event.voters.join(', ') || 'nobody'}`;
     case 'Vote':
       return `voted for ${event.candidate} in term ${event.term}`;
     case 'Append': {
@@ -43,15 +43,15 @@ export function describeStep(event: BuiltInStep): string {
     case 'InstallSnapshot':
       return `installed a snapshot up to index ${event.index} of term ${event.term} and kept ${entries(event.log.length)} after it`;
     case 'ReadRequest':
-      return `received a read in term ${event.term} and gave it index ${event.readIndex} and round ${event.round}`;
+      return `received a read in term ${event.term} and assigned it read index ${event.readIndex} and round ${event.round}`;
     case 'ServeRead':
       return `served ${event.reads.length === 1 ? 'a read' : `${event.reads.length} reads`} by ${event.how} at index ${event.index}`;
     case 'TransferLeadership':
       return `began to hand its leadership of term ${event.term} over to ${event.target}`;
     case 'ResumeLeadership':
-      return `took requests again as leader of term ${event.term}`;
+      return `resumed accepting requests as leader of term ${event.term}`;
     case 'UseConfiguration':
-      return `began to use the voters ${event.configuration.voters.join(', ')}`;
+      return `switched to a configuration with the voters ${event.configuration.voters.join(', ')}`;
     case 'Send':
       return `sent ${event.to} ${describeContent(event.message)}`;
     case 'Receive':
@@ -63,7 +63,7 @@ export function describeStep(event: BuiltInStep): string {
 
 function describeContent(content: unknown): string {
   const message = readMessage(content);
-  return message === undefined ? 'a message of another kind' : describeMessage(message);
+  return message === undefined ? 'a message that is not part of Raft' : describeMessage(message);
 }
 
 /** Describes a message: "AppendEntries of term 3 with 1 entry after index 7 of term 2, leaderCommit 5". */
@@ -71,17 +71,17 @@ function describeMessage(message: TracedMessage): string {
   const of = `${message.type} of term ${message.term}`;
   switch (message.type) {
     case 'RequestVote':
-      return `${message.preVote ? 'pre-vote ' : ''}${of} with a log to index ${message.lastLogIndex} of term ${message.lastLogTerm}${message.transfer ? ', told by its leader' : ''}`;
+      return `${message.preVote ? 'pre-vote ' : ''}${of} with a log that ends at index ${message.lastLogIndex} of term ${message.lastLogTerm}${message.transfer ? ', for a leadership transfer' : ''}`;
     case 'RequestVoteResponse':
-      return `${message.preVote ? 'pre-vote ' : ''}${of} that ${message.granted ? 'grants' : 'refuses'}`;
+      return `${message.preVote ? 'pre-vote ' : ''}${of} that ${message.granted ? 'grants' : 'refuses'} the vote`;
     case 'AppendEntries':
       return `${of} with ${entries(message.entries.length)} after index ${message.prevLogIndex} of term ${message.prevLogTerm}, leaderCommit ${message.leaderCommit}`;
     case 'AppendEntriesResponse':
       return message.success
-        ? `${of} that accepts up to index ${message.matchIndex}`
-        : `${of} that rejects what follows index ${message.prevLogIndex} (round ${message.round}; conflict: term ${message.conflictTerm}, index ${message.conflictIndex})`;
+        ? `${of} that accepts the entries up to index ${message.matchIndex}`
+        : `${of} that rejects the entries after index ${message.prevLogIndex} (round ${message.round}; conflict: term ${message.conflictTerm}, index ${message.conflictIndex})`;
     case 'InstallSnapshot':
-      return `${of} to index ${message.lastIncludedIndex} of term ${message.lastIncludedTerm}, from character ${message.offset}`;
+      return `${of} with a snapshot up to index ${message.lastIncludedIndex} of term ${message.lastIncludedTerm}, from character ${message.offset}`;
     case 'TimeoutNow':
       return of;
     case 'InstallSnapshotResponse':

@@ -97,7 +97,7 @@ export function showsCommitted(node: Node, commitIndex: number): void {
   const lacking = firstUnshown(node, commitIndex);
   if (node.state.state === 'Leader') node.refuse('AdvanceCommitIndex', 'to commit only as the leader', { commitIndex });
   else if (lacking !== undefined)
-    node.refuse(rule, `to commit index ${lacking} only once it has appended it`, { commitIndex });
+    node.refuse(rule, `to commit index ${lacking} only after appending that entry`, { commitIndex });
   else showsChange(node, 'commitIndex', commitIndex, rule);
 }
 
@@ -122,7 +122,7 @@ export function showsInstalled(node: Node, index: number, recorded: Server['log'
   }
   const allowed = isDue
     ? `to ${describeChange('snapshotIndex', state, undefined)}`
-    : 'to install no snapshot, because the last message completed none that is newer than its commit index';
+    : 'to install no snapshot, because the last message did not complete a snapshot that goes beyond its commit index';
   node.refuse('InstallSnapshot', allowed, {
     log: recorded,
     snapshotIndex: index,

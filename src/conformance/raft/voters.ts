@@ -115,7 +115,7 @@ export class Voters {
   /** Describes the configuration: "the voters n1, n2, and the learner n3". */
   describe(): string {
     const { voters, next, learners = [] } = this.configuration;
-    const joint = next === undefined ? '' : `, on the way to ${inWords('voter', next)}`;
+    const joint = next === undefined ? '' : `, changing to ${inWords('voter', next)}`;
     return `${inWords('voter', voters)}${joint}${learners.length === 0 ? '' : `, and ${inWords('learner', learners)}`}`;
   }
 

@@ -94,7 +94,7 @@ export class WrittenEvents {
           unread > 0
             ? `The mapping could not read ${count(unread, 'message')}, so the trace was not checked completely.`
             : firstUnsent !== undefined
-              ? `${count(unobserved, 'received message')} had no sender, first at ${firstUnsent}: either the sender's trace ends early, or the message was never sent.`
+              ? `${count(unobserved, 'received message')} had no matching Send event, first at ${firstUnsent}: either the sender's trace ends early, or the message was never sent.`
               : skippedCuts > 0 &&
                 unobserved === 0 &&
                 !mapping.starts &&

@@ -60,7 +60,10 @@ export async function checkTlaModel(file: string, options: SearchOptions, notes:
     return result('invalid', `${anomaly.title}.`, [anomaly]);
   }).catch((error) => {
     if (!(error instanceof GaveUp)) throw error;
-    return result('unknown', `${error.message} It had found no violation in ${count(progress.distinct, 'state')}.`);
+    return result(
+      'unknown',
+      `${error.message} Until then, TLC had found no violation in ${count(progress.distinct, 'state')}.`,
+    );
   });
   return withWarnings(found, [output], model, notes);
 }
@@ -128,10 +131,10 @@ async function counterexampleOf(
   const forever = [
     ...(loop
       ? [
-          `Then it returns to ${loop > 1 ? `the state after step ${loop - 1}` : 'the first state'}, and repeats for ever.`,
+          `Then the model returns to ${loop > 1 ? `the state after step ${loop - 1}` : 'the first state'}, and repeats for ever.`,
         ]
       : []),
-    ...(output.first('stuttering') ? ['Then it takes no further step.'] : []),
+    ...(output.first('stuttering') ? ['Then the model takes no further step.'] : []),
   ];
   return anomalyOf(kind, `${said} after ${count(Math.max(states.length - 1, 0), 'step')}`, [...story, ...forever]);
 }

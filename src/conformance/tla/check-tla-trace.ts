@@ -76,7 +76,7 @@ async function judge(
     const inlet = inletOf(sources);
     if (inlet === undefined) return await followFiles(files, sources, options, notes);
     if (options.unrecorded || options.maxStates) {
-      notes.push(notUsed('the limits of unrecorded steps and of states', `${sources.root} reads the trace by itself`));
+      notes.push(notUsed('the limits on unrecorded steps and on states', `${sources.root} reads the trace by itself`));
     }
     return await checkWithTraceModule(files, sources, inlet, { ...options, loadMs: 0 }, notes);
   } catch (error) {
@@ -101,7 +101,7 @@ async function followFiles(
   if (![...Object.keys(constants), 'DuplicateMessage'].every((name) => sources.mentions(name))) {
     throw new AssayError(
       'bad-argument',
-      `the trace has steps of Assay's Raft, which are converted only to the actions of raft.tla in ongardie/raft.tla`,
+      `the trace has steps of Assay's Raft, and Assay can convert them only to the actions of raft.tla in ongardie/raft.tla`,
       `Pass that file or a copy of it to --spec, or record the actions of ${sources.file}, each with "action".`,
     );
   }
@@ -126,7 +126,7 @@ function followEvents(
     const result = await checker.check().catch((error) => {
       if (!(error instanceof GaveUp)) throw error;
       const { taken, steps } = checker.progress;
-      return undecided(`${error.message} It had allowed ${grouped(taken)} of ${count(steps, 'step')}.`);
+      return undecided(`${error.message} Until then, TLC had accepted ${grouped(taken)} of ${count(steps, 'step')}.`);
     });
     return withWarnings(result, [description.output, checker.output], model, notes);
   });

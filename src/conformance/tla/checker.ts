@@ -87,7 +87,7 @@ export class Checker {
     const full = await this.verdict(false);
     const [suspect] = frugal.anomalies;
     if (full.verdict !== 'unknown' || suspect === undefined) return full;
-    const hint = `If unrecorded steps are assumed only where an event needs them, ${suspect.title}. ${suspect.story[0]}`;
+    const hint = `A narrower search, which inserts unrecorded steps only where needed, found a possible violation: ${suspect.title}. ${suspect.story[0]}`;
     return { ...full, summary: `${full.summary} ${hint}` };
   }
 

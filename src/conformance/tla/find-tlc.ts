@@ -36,7 +36,7 @@ export function findTlc(env: NodeJS.ProcessEnv = process.env, home = homedir()):
     usualFolders(env, home)
       .map((folder) => join(folder, JAR))
       .find(existsSync);
-  if (jar === undefined) throw new AssayError('not-found', 'TLC, the checker of TLA+, was not found', GET_TLC);
+  if (jar === undefined) throw new AssayError('not-found', 'TLC, the TLA+ model checker, was not found', GET_TLC);
   const beside = entriesOf(dirname(jar)).filter((path) => /^CommunityModules.*\.jar$/.test(basename(path)));
   return {
     java: env.JAVA_HOME ? join(env.JAVA_HOME, 'bin', 'java') : 'java',

@@ -37,7 +37,7 @@ export function loadError(model: Model, { loose, warnings }: TlcOutput, thrown: 
   if (sources.untranslated !== undefined && unknown) {
     const { file, line } = sources.untranslated;
     const problem = `${file}, line ${line}: the PlusCal algorithm has no translation, so TLC does not know ${unknown[1] ?? unknown[2]}`;
-    return new AssayError('bad-file', problem, `Translate it: java -cp tla2tools.jar pcal.trans ${file}`);
+    return new AssayError('bad-file', problem, `Translate the algorithm: java -cp tla2tools.jar pcal.trans ${file}`);
   }
   const ofSyntax = isSyntax && (parsed === name ? 'a value of --const' : sources.fileOf(parsed));
   const file = ofSyntax || (isOfConfiguration && configFile) || sources.file;
@@ -62,7 +62,7 @@ function wayOutOf(problem: string): string {
     return 'Set the constant with --const NAME=VALUE, or name a configuration with --config. For a model value, write --const Nil=Nil.';
   }
   if (/Cannot find source file/.test(problem)) {
-    return 'Put that module beside yours, or add its folder or jar to TLA2TOOLS. Json, IOUtils and others need TLC 1.8.0, with CommunityModules-deps.jar beside it.';
+    return 'Put the missing module in the same folder as your module, or add its folder or jar to TLA2TOOLS. Json, IOUtils and others need TLC 1.8.0, with CommunityModules-deps.jar next to tla2tools.jar.';
   }
   return 'Correct the module or its configuration: see `assay docs tla`.';
 }

@@ -88,7 +88,7 @@ export class Model {
     for (const [name, value] of Object.entries(constants)) {
       if (tooLargeIn(value) === undefined) continue;
       const problem = `the constant ${name} has ${tooLargeIn(value)}, but TLC's integers have 32 bits`;
-      throw new AssayError('bad-argument', problem, 'Give it a smaller number.');
+      throw new AssayError('bad-argument', problem, 'Set the constant to a smaller number.');
     }
 
     const isOpen = !named('SPECIFICATION') && !named('NEXT') && (use === 'follow' || !this.configFile);

@@ -45,7 +45,7 @@ export function forModule(given: readonly Recorded[]): { records: Recorded[]; mi
 }
 
 export function misfitInWords({ record, said }: Misfit): string {
-  return `${record.place}: ${said}, but TLC has only whole numbers of 32 bits`;
+  return `${record.place}: ${said}, but TLC supports only 32-bit integers`;
 }
 
 /**

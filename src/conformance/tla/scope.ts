@@ -30,7 +30,7 @@ export function resultOfSuccess(
   const doubts = [
     ...(scope.hasLiveness && scope.cutSteps > 0
       ? [
-          `${constraintsOf(model)} cut off ${count(scope.cutSteps, 'step')}. So liveness was checked only for the fair behaviours that never take such a step, and there may be none. Bound the model in its actions, or check only its invariants with --invariant.`,
+          `${constraintsOf(model)} cut off ${count(scope.cutSteps, 'step')}. So liveness was checked only for the fair behaviours that stay within the constraints, and possibly no fair behaviour does. Bound the model in its actions, or check only its invariants with --invariant.`,
         ]
       : []),
     ...scope.ofFirstStates.map(

@@ -27,7 +27,7 @@ export async function load(bridge: Bridge, model: Model): Promise<Loaded> {
   if (models.size > MOST_LOADED && models.delete(oldest)) await bridge.ask('unload', { module: oldest });
   if (description.falseAssumption === undefined) return description;
   const problem = `the assumption ${model.sources.quote(description.falseAssumption)} is false`;
-  throw new AssayError('bad-file', problem, 'Give the constants other values.');
+  throw new AssayError('bad-file', problem, 'Set the constants to values that satisfy the assumption.');
 }
 
 async function describe(bridge: Bridge, model: Model): Promise<Loaded> {

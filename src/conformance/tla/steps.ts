@@ -35,7 +35,7 @@ export class Steps {
       ({ args, picks, isItf }) => !isItf && Object.keys({ ...args, ...picks }).length > 0,
     );
     if (withChoices)
-      this.ignored = `${withChoices.place}: the "args" and "picks" of the first state were not checked; give its "state"`;
+      this.ignored = `${withChoices.place}: the "args" and "picks" of the first state were not checked; record the initial values in "state" instead`;
     const observed = inits.flatMap((event) => this.at(event, () => this.observedOf(event)));
     const [init = { action: this.names.init, place: start }] = inits;
     const first = this.added(init, { action: [], args: {}, picks: {}, observed });
@@ -94,7 +94,7 @@ export class Steps {
     return Object.entries(state ?? {}).map(([path, value]) => {
       const parsed = parsePath(path);
       if (parsed === undefined) {
-        const problem = `"${path}" is neither a variable nor a part of one, such as log[n1][2].term`;
+        const problem = `"${path}" is neither a variable nor a path into a variable, such as log[n1][2].term`;
         throw new AssayError('bad-file', problem, 'Correct the event.');
       }
       const variable = variables.indexOf(parsed.variable);
@@ -132,7 +132,7 @@ function argumentsOf({ action, args }: ActionEvent, parameters: readonly string[
   const stranger = isList ? undefined : given.find(([name]) => !parameters.includes(name));
   if (stranger !== undefined || (isList && given.length > 0 && given.length !== parameters.length)) {
     const takes = `${count(parameters.length, 'argument')}${parameters.length > 0 ? ` (${parameters.join(', ')})` : ''}`;
-    const wayOut = 'Give "args" as an array of all arguments, or as an object with some of them.';
+    const wayOut = 'Give "args" as an array of all arguments, or as an object with parameter names as keys.';
     throw new AssayError(
       'bad-file',
       `${action} takes ${takes}, but the event has ${stranger?.[0] ?? given.length}`,

@@ -59,8 +59,9 @@ export function checkWithTraceModule(
 ): Promise<CheckResult> {
   const { kind, name } = inlet;
   if (kind === 'path' && (isAbsolute(name) || name.split(/[\\/]/).includes('..'))) {
-    const wayOut = 'Give that path a name in the module, such as TraceFile. Assay then replaces its value.';
-    throw new AssayError('bad-file', `${sources.file} reads the fixed file ${name}`, wayOut);
+    const wayOut =
+      'Move the path into a definition, such as TraceFile, so that Assay can replace the path with your trace file.';
+    throw new AssayError('bad-file', `${sources.file} reads its trace from the hard-coded path ${name}`, wayOut);
   }
   const { records, misfits } = forModule(merged(files));
   const [misfit] = misfits;
@@ -105,7 +106,7 @@ async function judge(
   const scope = await runTlc(bridge, model, args, output, { toldSteps: TOLD_STEPS, onProgress }).catch((error) => {
     if (!(error instanceof GaveUp) || depth === 0) throw error;
     throw new GaveUp(
-      `${error.message} It had taken ${count(depth - 1, 'step')} for ${count(records.length, 'event')}.`,
+      `${error.message} Until then, TLC had taken ${count(depth - 1, 'step')} for ${count(records.length, 'event')}.`,
     );
   });
   const outcome = await bridge.ask('outcome', {});
@@ -114,7 +115,8 @@ async function judge(
   const failure = outcome.isSettled ? undefined : (undefinedInvariant?.error?.message ?? output.error?.text);
   const failedAt = undefinedInvariant?.event ?? reached;
   const misfit = failure && misfitBehind(failure, failedAt ? stepAt(failedAt).event.place : undefined, misfits);
-  if (misfit) throw new GaveUp(`${misfitInWords(misfit)}, and the module uses it. Record smaller numbers, or strings.`);
+  if (misfit)
+    throw new GaveUp(`${misfitInWords(misfit)}, and the module uses that number. Record smaller numbers, or strings.`);
   if (scope.firstStates === 0 && !output.error)
     throw new GaveUp(`${model.init ?? 'Init'} allows no state, so nothing was checked.`);
 
@@ -163,7 +165,7 @@ function endingOf(
   }
   if (reached === undefined) {
     const lack =
-      'Assay cannot tell how much of the trace the module matched, because it finds no step that reads an event as in `Log[l]`.';
+      'Assay cannot tell how much of the trace the module matched, because no step reads an event with an expression like `Log[l]`.';
     const found = violation
       ? `${violation.invariant} is violated on one of several paths.`
       : 'No error has been found.';

@@ -5,7 +5,7 @@ import { inWords, is, type Message, type TlcOutput } from './tlc-output.js';
 /** A stale translation. The parser's warnings have no codes. */
 const STALE = /(PlusCal algorithm|TLA\+ translation) .*since (its|the) last translation/;
 const TRANSLATE =
-  'Translate it again with pcal.trans of this release (checksums differ between releases), or remove the checksums after BEGIN TRANSLATION.';
+  'Translate the algorithm again with pcal.trans from this TLC release (checksums differ between releases), or remove the checksums after BEGIN TRANSLATION.';
 
 /**
  * Passes on all that TLC has warned of. A warning that TLC may have missed a violation goes into the summary, and makes

@@ -23,7 +23,7 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'multi-ignores-map-version',
     summary:
-      'a group executes a command for a range that has moved to another group, when a client uses an outdated range map',
+      'a group executes a command for a range that has moved to another group, if a client with an outdated range map sends the command',
     origin: 'consensus guide, MultiRaft: a client with an outdated map is redirected',
     patch: `
 --- src/consensus/multiraft/group-machine.ts
@@ -128,7 +128,7 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'multi-quiesced-group-never-wakes',
     summary:
-      'the followers of an idle group stop their election timers, and nothing starts them again when the leader fails',
+      'the followers of an idle group stop their election timers, and nothing restarts the timers when the leader fails',
     origin: 'analog: tikv/raft-rs issue #325',
     patch: `
 --- src/consensus/multiraft/group.ts

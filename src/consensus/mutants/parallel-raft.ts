@@ -24,7 +24,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'parallel-ghost-entries',
     summary: 'a follower that adopts a merged log keeps its own conflicting entries, so uncommitted entries reappear',
-    origin: 'what ParallelRaft as published may do: Gu et al., "Raft with Out-of-Order Executions" (2021)',
+    origin: 'a flaw in the published ParallelRaft: Gu et al., "Raft with Out-of-Order Executions" (2021)',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
 @@ adoptLog
@@ -42,7 +42,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'parallel-stale-leader',
     summary: 'nodes vote for candidates that lack the latest merged log',
-    origin: 'the counterpart of elections without a comparison of logs (Raft §5.4.1)',
+    origin: 'similar to voting without comparing logs (Raft §5.4.1)',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
 @@ mayLead
@@ -57,7 +57,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'parallel-serves-before-merge',
     summary: 'a new leader answers reads before its merged log is committed and executed',
-    origin: 'the counterpart of reads before the first commit of a term (Raft thesis §6.4)',
+    origin: 'similar to serving reads before the first commit of a term (Raft thesis §6.4)',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
 @@ mergeLogs
@@ -71,7 +71,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'parallel-window-ignored',
     summary:
-      'an entry is executed ahead of entries outside its look-behind window, which were never checked for conflicts with it',
+      'a node executes an entry out of order, skipping entries that are too far back to have been checked for conflicts',
     origin: 'Cao et al., "PolarFS" (VLDB 2018), §4.2: the window limits the size of holes',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts
@@ -124,7 +124,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
   },
   {
     name: 'parallel-own-vote-unsynced',
-    summary: 'a candidate counts its own vote before it is durable, so a single node can win one term twice',
+    summary: 'a candidate counts its own vote before the vote is durable, so a single node can win one term twice',
     origin: 'an early version of this implementation',
     patch: `
 --- src/consensus/parallel-raft/parallel-raft.ts

@@ -96,7 +96,7 @@ export function readConfig(
  * @throws AssayError `bad-argument`, naming the wrong field
  */
 export function parseConfig(text: string, place: string): NodeConfig {
-  const wayOut = 'Correct it; src/consensus/node/README.md lists the fields.';
+  const wayOut = 'Correct the configuration; src/consensus/node/README.md lists the fields.';
   let json: unknown;
   try {
     json = JSON.parse(text);

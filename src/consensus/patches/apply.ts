@@ -22,7 +22,7 @@ export function applyPatch(patch: string, read: (file: string) => string): Map<s
     if (place === undefined || places.length > 1) {
       throw new AssayError(
         'harness',
-        `a patch does not apply: ${file} has these lines ${places.length} times, not once:\n${before.join('\n')}`,
+        `a patch does not apply: ${file} must contain these lines exactly once, but has them ${places.length} times:\n${before.join('\n')}`,
         'Change the patch so that it fits the source.',
       );
     }

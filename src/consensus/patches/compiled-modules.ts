@@ -92,7 +92,7 @@ export function precompile(root: URL, patches: readonly string[]): Precompiled {
   const changes = patches.map((patch) => {
     const texts = applyPatch(patch, (file) => readFileSync(new URL(file, root), 'utf8'));
     const changed = [...texts].map(([file, text]) => {
-      invariant(file in correct, () => `a patch changes ${file}, which no entry imports`);
+      invariant(file in correct, () => `a patch changes ${file}, which no entry point imports`);
       const code = compile(text, file);
       addImports(file, code);
       return [file, changeOf(correctCode(file), code)];

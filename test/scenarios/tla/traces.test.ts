@@ -27,7 +27,7 @@ describe.skipIf(isSkipped)('a trace against TLA+', SLOW, () => {
       { action: 'Tag', args: [[30, 2], text], state: { tags: [[[2, 30], text]] } },
     ]);
     expect(result.summary).toMatch(
-      /^All 5 steps .* agree: 10. Small holds in every state. Never taken: Flip and Peek.$/,
+      /^All 5 steps .* match the specification: 10. Small holds in every state. Never taken: Flip and Peek.$/,
     );
   });
 
@@ -122,7 +122,7 @@ Next == \\E k \\in {1, 2} : Add(k)\nSpec == Init /\\ [][Next]_x\nLow == x < 4\nE
   it.each([
     ['INVARIANT Low', 'Low', /`x < 4` .* is false: x is 4.*1\. Add\(2\)\s+x = 2\s+2\. Add\(2\)/s],
     ['', 'deadlock', /2\. Add\(2\)\s+x = 4/],
-    ['PROPERTY Ends CHECK_DEADLOCK FALSE', 'liveness', /Then it takes no further step/],
+    ['PROPERTY Ends CHECK_DEADLOCK FALSE', 'liveness', /Then the model takes no further step/],
   ])('with %j has a counterexample of the kind %s', async (config, kind, story) => {
     const result = await check(config);
     expect(result.anomalies[0]?.kind).toBe(kind);

@@ -166,7 +166,7 @@ class ParallelRaftSafety implements Checker {
         'StateMachineSafety',
         [first.node, node.id],
         `${first.node === node.id ? `${node.id} executed two` : `${first.node} and ${node.id} executed`} different entries at index ${index}`,
-        `${first.node} executed an entry of term ${first.entry.term} there at ${showTime(first.timeUs)}, and ${first.node === node.id ? 'later' : node.id} ${first.entry.term === entry.term ? 'another' : 'one'} of term ${entry.term}.`,
+        `${first.node} executed an entry of term ${first.entry.term} there at ${showTime(first.timeUs)}, and ${first.node === node.id ? 'later' : node.id} executed ${first.entry.term === entry.term ? 'a different' : 'an'} entry of term ${entry.term}.`,
       );
     }
     if (index > node.executed.to + 1) this.overtaking++;
@@ -215,8 +215,8 @@ class ParallelRaftSafety implements Checker {
         if (index < from || committed.term >= term) continue;
         const merged = entries[index - from];
         if (merged !== undefined && isSame(merged, committed.entry)) continue;
-        const title = `${node} left entry ${index} out of its merged log of term ${term}, although it was committed`;
-        const detail = `${committed.node} knew at ${showTime(committed.timeUs)}, in term ${committed.term}, that it was committed.`;
+        const title = `${node} left entry ${index} out of its merged log of term ${term}, although the entry was committed`;
+        const detail = `${committed.node} knew at ${showTime(committed.timeUs)}, in term ${committed.term}, that the entry was committed.`;
         this.violations.add('LeaderCompleteness', () => ({
           kind: 'LeaderCompleteness',
           title,

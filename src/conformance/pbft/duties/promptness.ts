@@ -79,7 +79,7 @@ export class Promptness {
       if (demand.isMet?.(node.state)) continue;
       const { name, step, after, isMet: _, ...rest } = demand;
       const statement = 'A replica must finish reacting to one message before it handles the next message.';
-      const did = `did not ${step}${after ? ` after ${after}` : ''}, but handled another message`;
+      const did = `did not ${step}${after ? ` after ${after}` : ''}, and moved on to the next message`;
       this.duties.report(node, {
         ...rest,
         rule: { name, section: 'without delay', statement },
@@ -175,7 +175,7 @@ export class Promptness {
         const { view, stable, proposals } = event;
         this.demand({
           name: 'HandleNewView',
-          step: `accept all pre-prepares with which view ${view} begins`,
+          step: `accept all pre-prepares in the NEW-VIEW for view ${view}`,
           after: 'entering it',
           isMet: (state) =>
             state.view !== view ||
@@ -186,7 +186,7 @@ export class Promptness {
         const own = ownCheckpoint(node, stable);
         const signers = this.others((other) => this.mailbox.checkpoints.mayHave(stable, own as string, other));
         if (isReference && own !== undefined && this.isQuorum(signers))
-          this.demandStable('HandleNewView', stable, `entering view ${view}, which begins with it`);
+          this.demandStable('HandleNewView', stable, `entering view ${view}, which begins with that checkpoint`);
       }
     }
   }
@@ -238,7 +238,7 @@ export class Promptness {
         // §4.5.2: a replica must join a view change once f+1 others have sent VIEW-CHANGEs for later views, because at
         // least one of them is honest.
         const of = this.others((other) => (mailbox.viewChanges[other]?.latest ?? NONE) > state.view);
-        const after = `VIEW-CHANGEs of ${duties.names(of)} for views after ${state.view}`;
+        const after = `VIEW-CHANGEs from ${duties.names(of)} for views above ${state.view}`;
         if (of.length >= setting.quorums.weak)
           this.demand({
             name: 'HandleViewChange',

@@ -23,7 +23,7 @@ const SEND_AGAIN = rule(
 const RESEND = rule(
   'Resend',
   'thesis §4.5',
-  'A replica resends a message if two STATUS messages in a row show that another replica lacks it.',
+  'If two STATUS messages in a row show that a peer lacks a message, a replica resends the missing message.',
 );
 const STATUS = rule('Status', 'thesis §4.5', 'A STATUS describes the current state of its sender.');
 const FETCH_BATCH = rule(
@@ -129,7 +129,7 @@ export class Retransmission {
     sends.times[to] = before + 1;
     if (before > this.statuses - sends.statuses) {
       const what = `${type === 'PrePrepare' ? 'pre-prepare' : type.toUpperCase()} for sequence number ${sequence} in view ${view}`;
-      const due = `nothing, because it had already sent this to ${duties.names([to])} and has received no STATUS since`;
+      const due = `not to repeat this message, because it had already sent the message to ${duties.names([to])} and has received no STATUS since`;
       duties.report(node, { rule: SEND_AGAIN, due, did: `sent ${duties.names([to])} its ${what} again` });
     }
     return before > 0;
@@ -146,7 +146,7 @@ export class Retransmission {
     );
     if (overdue === undefined) return;
     const to = this.duties.names([overdue.to]);
-    const did = `did not send ${to} ${overdue.what}, although ${to} lacked it in two STATUS messages in a row`;
+    const did = `did not send ${to} ${overdue.what}, although two STATUS messages in a row showed that ${to} lacked it`;
     this.duties.report(this.node, { rule: RESEND, since: overdue, due: `only to send ${to} ${overdue.what}`, did });
   }
 
@@ -172,7 +172,7 @@ export class Retransmission {
     else
       duties.report(node, {
         rule: FETCH_BATCH,
-        due: `only to ask for the batch of digest ${requestName(digest)}, with which view ${state.view} begins at sequence number ${sequence}`,
+        due: `only to ask for the batch with digest ${requestName(digest)}, which view ${state.view} proposes at sequence number ${sequence}`,
         did: `sent ${STATUS_ROUNDS} rounds of STATUS messages without asking for the batch that it lacks at sequence number ${sequence}`,
       });
   }
@@ -222,7 +222,9 @@ export class Retransmission {
     const sequence = told.executed + 1;
     if (!isKept(setting.bounds.window, state, sequence)) return [];
     if (told.view !== view || !told.active || !active)
-      return entryAt(state.executed, sequence) ? [[`Decided ${sequence}`, `what it executed at ${sequence}`]] : [];
+      return entryAt(state.executed, sequence)
+        ? [[`Decided ${sequence}`, `the batch that it executed at sequence number ${sequence}`]]
+        : [];
     const slot = itemAt(state.slots, sequence);
     if (slot === undefined) return [];
     const vote = (type: string, name: string): Lacked => [

@@ -88,7 +88,7 @@ export class Timers {
     duties.report(this.node, {
       rule: NEW_VIEW_TIMER,
       of,
-      due: `only to leave view ${view} after ${formatDuration(timeoutUs)}, because it has VIEW-CHANGEs of ${duties.names(of)} for that view or later ones`,
+      due: `only to leave view ${view} after ${formatDuration(timeoutUs)}, because it has VIEW-CHANGEs from ${duties.names(of)} for view ${view} or later`,
       did: `still waited for view ${view} after ${rounds} rounds of STATUS messages, ${formatDuration(statusUs)} apart`,
     });
   }

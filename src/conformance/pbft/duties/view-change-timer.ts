@@ -138,7 +138,7 @@ export class ViewChangeTimer {
     const leastUs = this.isStalled ? this.timeoutUs : this.shortestUs;
     if (timeUs - fromUs >= leastUs) return;
     const awaited = isActive ? 'a request' : 'the NEW-VIEW';
-    const unfounded = isActive ? 'it waited for no request' : 'no quorum had asked for that view';
+    const unfounded = isActive ? 'it was not waiting for any request' : 'no quorum had asked for that view';
     duties.suspect(node, Math.min(fromUs, timeUs), timeUs, {
       rule: NO_EARLY_VIEW_CHANGE,
       due: `to stay in view ${view} until it has waited ${formatDuration(leastUs)} for ${awaited}`,

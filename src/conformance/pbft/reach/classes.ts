@@ -63,7 +63,7 @@ export const CLASSES = {
   batchMissing: outcome(
     'new view proposes an unknown batch',
     '§4.4',
-    'A replica accepts a pre-prepare of a new view, but does not have its batch.',
+    'A replica accepts a pre-prepare from a NEW-VIEW, but does not have the proposed batch.',
   ),
   batchFetched: outcome('batch fetched', '§4.4', 'A replica receives a batch whose digest it had accepted before.'),
   decisionLearnt: outcome(
@@ -85,9 +85,13 @@ export const CLASSES = {
   newViewAfterNewView: outcome(
     'consecutive view changes',
     '§4.5.2',
-    'A replica gives up waiting for a view and starts a view change for the next one.',
+    'A replica gives up waiting for a view and starts a view change for the next view.',
   ),
-  joined: outcome('view change joined', '§4.5.2', 'A replica starts a view change because f+1 others have done so.'),
+  joined: outcome(
+    'view change joined',
+    '§4.5.2',
+    'A replica starts a view change because f+1 other replicas have sent VIEW-CHANGEs.',
+  ),
   enteredUnasked: outcome(
     'view entered without a view change',
     '§4.4',
@@ -102,7 +106,7 @@ export const CLASSES = {
   beganBeyond: outcome(
     'view begins with a later checkpoint',
     '§4.4',
-    'A replica enters a view that begins with a stable checkpoint that the replica has not reached.',
+    'A replica enters a view before it has reached the stable checkpoint from which the view starts.',
   ),
   stateInstalled: outcome(
     'state installed',

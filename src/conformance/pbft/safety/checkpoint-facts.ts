@@ -53,7 +53,7 @@ export class CheckpointFacts {
         [other.replica, replica],
         [
           `${showTime(other.timeUs)}: ${other.replica.id} had checkpoint ${sequence} with digest ${other.digest}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} had it with digest ${digest}.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} had the same checkpoint with digest ${digest}.`,
         ],
       );
     }
@@ -110,7 +110,7 @@ export class CheckpointFacts {
     cluster.suspect(
       'StableCheckpointCert',
       by,
-      `${told.id} counts ${by.id} for checkpoint ${sequence}, but ${by.id} ${other === undefined ? 'never had it' : 'had it with another digest'}`,
+      `${told.id} counts a vote from ${by.id} for checkpoint ${sequence}, but ${by.id} ${other === undefined ? 'never had that checkpoint' : 'had that checkpoint with another digest'}`,
       [told, by],
       [
         `${showTime(timeUs)}: checkpoint ${sequence} with digest ${digest} became stable at ${told.id}, which counted a CHECKPOINT from ${by.id}.`,
@@ -129,7 +129,7 @@ export class CheckpointFacts {
       [replica],
       [
         `${showTime(timeUs)}: ${replica.id} ${did} ${sequence}${digest === undefined ? '' : ` with digest ${digest}`}.`,
-        `Honest replicas that took that checkpoint: ${who.map((holder) => holder.replica.id).join(', ') || 'none'}. A quorum of ${cluster.quorums.quorum} includes at least ${cluster.quorums.quorum - cluster.traitors} honest ones, because ${cluster.traitors === 1 ? 'there is 1 traitor' : `there are ${cluster.traitors} traitors`}.`,
+        `Honest replicas that took that checkpoint: ${who.map((holder) => holder.replica.id).join(', ') || 'none'}. A quorum of ${cluster.quorums.quorum} includes at least ${cluster.quorums.quorum - cluster.traitors} honest replicas, because ${cluster.traitors === 1 ? 'there is 1 traitor' : `there are ${cluster.traitors} traitors`}.`,
       ],
       timeUs,
     );

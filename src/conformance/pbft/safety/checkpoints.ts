@@ -40,7 +40,7 @@ export function stabilizeCheckpoint(
         [replica, voter],
         [
           `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}, not even in a proof`}.`,
-          `${showTime(cluster.nowUs)}: it counted one with digest ${digest}.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} counted a ${vote} with digest ${digest}.`,
         ],
       );
     }
@@ -59,11 +59,11 @@ export function installState(
   if (sequence < replica.executed) {
     cluster.report(
       'AppliedContiguous',
-      `${replica.id} installed the state after ${sequence}, although it had executed up to ${replica.executed}`,
+      `${replica.id} installed the state after sequence number ${sequence}, although it had executed up to ${replica.executed}`,
       [replica],
       [
-        `${replica.id} had executed everything up to ${replica.executed}.`,
-        `${showTime(cluster.nowUs)}: it went back to the state after ${sequence}.`,
+        `${replica.id} had executed everything up to sequence number ${replica.executed}.`,
+        `${showTime(cluster.nowUs)}: it went back to the state after sequence number ${sequence}.`,
       ],
     );
   }

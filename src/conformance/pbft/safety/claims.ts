@@ -55,10 +55,10 @@ function fail(cluster: Replicas, facts: SequenceFacts, open: Claim): void {
     by,
     by === told
       ? `${told.id} committed sequence number ${sequence} in view ${view} ${did ? `after having prepared it ${did.brief}` : 'without having prepared it'}`
-      : `${told.id} counts ${by.id} for sequence number ${sequence}${inView(view)}, but ${by.id} ${did ? `${DEEDS[what]} only ${did.brief}` : `never ${DEEDS[what]}`}`,
+      : `${told.id} counts a vote from ${by.id} for sequence number ${sequence}${inView(view)}, but ${by.id} ${did ? `${DEEDS[what]} only ${did.brief}` : `never ${DEEDS[what]}`}`,
     [told, by],
     [
-      `${showTime(timeUs)}: ${told.id} considered sequence number ${sequence}${inView(view)} with digest ${digest} ${phaseOf(what)}, and counted ${by.id} for it.`,
+      `${showTime(timeUs)}: ${told.id} marked sequence number ${sequence}${inView(view)} as ${phaseOf(what)} with digest ${digest}, counting a vote from ${by.id}.`,
       `${by.id} is honest, and its trace ${did ? `shows that it ${DEEDS[what]} ${did.exact}` : `does not show that it ${DEEDS[what]}`}.`,
     ],
     timeUs,

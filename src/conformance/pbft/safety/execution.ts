@@ -22,7 +22,7 @@ export function execute(
       `${replica.id} executed sequence number ${sequence} after ${replica.executed}`,
       [replica],
       [
-        `${replica.id} had executed everything up to ${replica.executed}.`,
+        `${replica.id} had executed everything up to sequence number ${replica.executed}.`,
         `${showTime(cluster.nowUs)}: it executed ${sequence} next.`,
       ],
     );
@@ -88,7 +88,7 @@ export function stateAfter(cluster: PbftCluster, replica: Replica, sequence: num
     `${replica.id} has a different state after sequence number ${sequence} than ${other.node}`,
     [replica, ...cluster.all.filter(({ id }) => id === other.node)],
     [
-      `${showTime(other.timeUs)}: the state of ${other.node} after ${sequence} was ${other.hash.toString(16)}.`,
+      `${showTime(other.timeUs)}: the state of ${other.node} after sequence number ${sequence} was ${other.hash.toString(16)}.`,
       `${showTime(cluster.nowUs)}: ${replica.id} ${did} ${sequence}; its state was ${hash.toString(16)}.`,
     ],
   );

@@ -84,7 +84,7 @@ function vote(
     `${replica.id} sent a ${what} for sequence number ${sequence} in view ${view}, which it had ${isOver ? 'left' : 'not entered'}`,
     [replica],
     [
-      `${replica.id} was ${replica.describe()}, and had not decided on that vote in view ${view}.`,
+      `${replica.id} was ${replica.describe()}, and had not cast that vote while in view ${view}.`,
       `${showTime(timeUs)}: it sent a ${what} for digest ${digest} at sequence number ${sequence} in view ${view}.`,
     ],
   );
@@ -107,7 +107,7 @@ function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef)
         [replica],
         [
           `${replica.id} had prepared digest ${digest} for sequence number ${sequence} in view ${view}.`,
-          `${showTime(cluster.nowUs)}: it sent a VIEW-CHANGE for view ${change.view} with checkpoint ${change.stable} and ${claim === undefined ? 'nothing' : `digest ${claim.digest} of view ${claim.view}`} for that sequence number.`,
+          `${showTime(cluster.nowUs)}: it sent a VIEW-CHANGE for view ${change.view} with checkpoint ${change.stable} and ${claim === undefined ? 'nothing' : `digest ${claim.digest} from view ${claim.view}`} for that sequence number.`,
         ],
       );
     }

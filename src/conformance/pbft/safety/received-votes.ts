@@ -55,7 +55,7 @@ export function checkReceived(
       ...(senders.length > 0
         ? [`A matching ${name} had come only from ${enumerated(senders.map(({ id }) => id))}.`]
         : []),
-      `${showTime(cluster.nowUs)}: it counted one of ${voter.id}${inView(view)} with digest ${digest}.`,
+      `${showTime(cluster.nowUs)}: ${replica.id} counted a ${name} from ${voter.id}${inView(view)} with digest ${digest}.`,
     ],
   );
 }

@@ -81,7 +81,7 @@ export class RequestFacts {
         [batch.by, replica],
         [
           `${showTime(batch.timeUs)}: at ${batch.by.id}, digest ${digest} stood for ${requestsWords(batch.requests)}.`,
-          `${showTime(cluster.nowUs)}: at ${replica.id}, it stood for ${requestsWords(requests)}.`,
+          `${showTime(cluster.nowUs)}: at ${replica.id}, the same digest stood for ${requestsWords(requests)}.`,
         ],
         cluster.nowUs,
         [...batch.requests, ...requests],
@@ -105,7 +105,7 @@ export class RequestFacts {
         [known.by, replica],
         [
           `${showTime(known.timeUs)}: ${known.by.id} accepted ${requestWords(request)} with digest ${known.digest}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} accepted one with digest ${digest}. The client cannot have sent both requests.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} accepted ${requestWords(request)} with digest ${digest}. The client cannot have sent both requests.`,
         ],
         cluster.nowUs,
         [request],
@@ -140,7 +140,7 @@ export class RequestFacts {
         [replica],
         [
           `Digest ${digest} stood for ${known === undefined ? 'a batch that no replica had' : requestsWords(known)}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} executed ${requestWords(foreign)} as part of it.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} executed ${requestWords(foreign)} as part of that batch.`,
         ],
         cluster.nowUs,
         [...(known ?? []), foreign],
@@ -165,7 +165,7 @@ export class RequestFacts {
       `${replica.id} executed ${words} again`,
       [replica],
       [
-        `${where}, ${words} or a later one had been executed.`,
+        `${where}, ${words} or a later request from that client had been executed.`,
         `${showTime(cluster.nowUs)}: ${replica.id} executed ${words} at sequence number ${sequence}.`,
       ],
       cluster.nowUs,

@@ -41,17 +41,17 @@ const DUTIES = {
   QuorumAuth: {
     section: '§4.2',
     statement:
-      'A batch prepares with the pre-prepare of the primary and PREPAREs for the same view, sequence number and digest, each sent by the replica that it names.',
+      'To prepare a batch, a replica needs a pre-prepare from the primary, and PREPAREs with the same view, sequence number and digest. Each message must really come from its stated sender.',
   },
   CommitAuthentic: {
     section: '§4.2',
     statement:
-      'A batch commits with COMMITs for the same view, sequence number and digest, each sent by the replica that it names.',
+      'To commit a batch, a replica needs COMMITs with the same view, sequence number and digest. Each COMMIT must really come from its stated sender.',
   },
   DecisionAuthentic: {
     section: '§4.2, Berger et al. 2021',
     statement:
-      'A replica that did not commit a batch itself may execute it only if f+1 others have each reported that they executed it.',
+      'A replica that did not commit a batch itself may execute the batch only after f+1 other replicas report having executed it.',
   },
   CheckpointDigest: {
     section: '§4.3',
@@ -59,7 +59,7 @@ const DUTIES = {
   },
   InstallStable: {
     section: '§4.3, thesis §4.6',
-    statement: 'A quorum must have taken a checkpoint before a replica installs it or a view begins with it.',
+    statement: 'A checkpoint may be installed, or used to start a view, only after a quorum has taken that checkpoint.',
   },
 } as const;
 

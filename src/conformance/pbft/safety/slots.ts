@@ -233,9 +233,9 @@ export function distinct(
   if (known < by.length) {
     cluster.report(
       'QuorumDistinct',
-      `${replica.id} ${did} with ${by.join(', ')}, which are only ${known} different replicas`,
+      `${replica.id} ${did} with votes from ${by.join(', ')}, which are only ${known} different replicas`,
       [replica],
-      [`${showTime(cluster.nowUs)}: ${replica.id} ${did} with ${by.length} votes, of ${by.join(', ')}.`],
+      [`${showTime(cluster.nowUs)}: ${replica.id} ${did} with ${by.length} votes, from ${by.join(', ')}.`],
     );
   } else if (known < enough) {
     cluster.report(

@@ -41,7 +41,8 @@ export function inTerm(at: At, term: number): void {
       // Treat the next term as the start of a campaign: a node may record its new term before it records its candidacy.
       // {@link hasCampaigned} checks that the candidacy follows.
       if (!isShown && term === state.term.to + 1) return campaigning(node, entered(state, term));
-      if (!isShown) return `to stay in term ${inWords(state.term)}, because no message showed it term ${term}`;
+      if (!isShown)
+        return `to stay in term ${inWords(state.term)}, because it had received no message with term ${term}`;
       // If roles are not recorded, the node may also have campaigned, so its role and vote become unknown.
       if (!observed.has('roles')) return { ...entered(state, term), roles: ROLES, vote: undefined };
       return entered(state, term);
@@ -63,7 +64,7 @@ export function hasCampaigned(at: At): void {
   if (term === undefined || node.campaigned.has(term) || node.campaignedInUnknownTerm) return;
   contradict(at, {
     rule: PARTIAL_RULES.updateTerm,
-    allowed: `to campaign in term ${term}, or to stay in term ${term - 1}, because no message showed it term ${term}`,
+    allowed: `to campaign in term ${term}, or to stay in term ${term - 1}, because it had received no message with term ${term}`,
     did: `continued in term ${term} without having become a candidate`,
   });
 }
@@ -79,7 +80,7 @@ export function compareTermAfterStart(at: At): void {
   if (before === undefined || term === undefined) return;
   node.termBeforeStart = undefined;
   if (term >= before || NEEDS.syncs.isMet(at.observations)) return;
-  const did = `was in term ${before} before a restart, and in term ${term} after it`;
+  const did = `was in term ${before} before a restart, and in term ${term} after the restart`;
   at.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, by: LOST_WRITE, needs: NEEDS.syncs });
 }
 
@@ -252,7 +253,7 @@ export function isElected(at: At, term: number, voters?: readonly NodeId[]): voi
   contradict(at, {
     rule: PARTIAL_RULES.becomeLeader,
     allowed: `to become leader of term ${term} only with the votes of a majority; it had received votes from ${[...grants].join(', ') || 'nobody'}`,
-    did: `became leader of term ${term}${voters === undefined ? '' : ` by the votes of ${voters.join(', ')}`}`,
+    did: `became leader of term ${term}${voters === undefined ? '' : ` with votes from ${voters.join(', ')}`}`,
   });
 }
 
@@ -335,7 +336,7 @@ export function inRole(at: At, role: Role): void {
 export function roleOf({ findings, node }: At, event: Recorded<'State'>): Role | undefined {
   const { role, votedFor } = event;
   if (role !== 'candidate' || (votedFor ?? node.id) === node.id) return role;
-  const did = `was candidate with a vote for ${votedFor}`;
+  const did = `was a candidate although it had voted for ${votedFor}`;
   const by = 'a request for pre-votes';
   findings.excuse(node, event, { rule: PARTIAL_RULES.requestVote, did, by, needs: NEEDS.preCandidates });
   // If the node has recorded a real candidacy, it stays a candidate. Its vote is checked separately.
@@ -429,7 +430,7 @@ export function voteArrived(at: At, voter: NodeId, term: number): void {
     contradict(at, {
       rule: PARTIAL_RULES.voteOnce,
       allowed: `not to get the vote of ${voter} in term ${term}, because ${voter} had voted for ${earlier}`,
-      did: `received the vote of ${voter} in term ${term}, although ${earlier} had received it`,
+      did: `received the vote of ${voter} in term ${term}, although ${voter} had already voted for ${earlier}`,
     });
   }
 }

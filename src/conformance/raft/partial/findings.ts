@@ -177,5 +177,5 @@ export function uncheckedInWords(unchecked: readonly Unchecked[]): string {
   const none = names(unchecked.filter(({ inPart }) => inPart === 0));
   const some = names(unchecked.filter(({ inPart }) => inPart > 0));
   if (some === '') return none === '' ? '' : `Not checked: ${none}.`;
-  return `Not checked: ${none || 'no rule as a whole'}; checked only in part: ${some}.`;
+  return none === '' ? `Checked only in part: ${some}.` : `Not checked: ${none}; checked only in part: ${some}.`;
 }

@@ -60,14 +60,14 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
     return {
       rule: PARTIAL_RULES.voteOnce,
       allowed: 'to have voted for itself, as every candidate does',
-      did: `was leader with a vote for ${votedFor}`,
+      did: `was leader although it had voted for ${votedFor}`,
     };
   }
   if (lastIndex === 0 && lastTerm !== undefined && lastTerm > 0) {
     return {
       rule: PARTIAL_RULES.accept,
       allowed: 'to report 0 as the last term of an empty log',
-      did: `had an empty log that ends with an entry of term ${lastTerm}`,
+      did: `had an empty log, but reported a last log term of ${lastTerm}`,
     };
   }
   return impossibleTerms(PARTIAL_RULES.accept, 'had', [lastTerm], limitOf(observed, term));
@@ -115,7 +115,7 @@ function impossibleTerms(rule: PartialRule, verb: string, terms: readonly Term[]
   for (const term of terms) {
     if (term === undefined) continue;
     if (term < before) {
-      const did = `${verb} an entry of term ${term} after one of term ${before}`;
+      const did = `${verb} entries whose terms decrease from ${before} to ${term}`;
       return { rule, allowed: 'to see only logs whose terms never decrease', did };
     }
     if (limit !== undefined && term > limit) {

@@ -318,14 +318,14 @@ function acknowledges(at: At, to: NodeId, term: number, index: number): void {
       if (strict && index > Math.max(most, state.commit.to, unseen)) {
         return most < 0
           ? `not to acknowledge anything, because no entries came from ${to}`
-          : `to acknowledge entries only up to index ${most}, the last that ${to} sent`;
+          : `to acknowledge entries only up to index ${most}, the last index that ${to} sent`;
       }
       const { lastIndex } = state.log;
       if (index > lastIndex.to) return `to acknowledge entries only up to index ${lastIndex.to}, where its log ends`;
       const leaders = node.leadersTerms.get(`${term} ${index}`);
       const log = leaders === undefined ? state.log.reaching(index) : state.log.withPoint(index, leaders);
       return log === undefined
-        ? `to acknowledge index ${index} only if it had the same entry there as ${to}. The leader's entry has term ${leaders}, but the follower's has term ${inWords(node.termAt(state, index))}`
+        ? `to acknowledge index ${index} only if it had the same entry there as ${to}. The leader's entry has term ${leaders}, but the follower's entry has term ${inWords(node.termAt(state, index))}`
         : { ...state, log };
     },
     claim: (state) => state,

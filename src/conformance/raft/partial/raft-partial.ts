@@ -272,7 +272,7 @@ export class RaftPartial {
     const remarks = [
       kinds === ''
         ? ''
-        : `Unknown events: ${kinds}. The traces of the nodes that recorded them are treated as incomplete.`,
+        : `Unknown events: ${kinds}. The traces of the nodes that recorded these events are treated as incomplete.`,
       ...excusedInWords(excused),
       ...allowancesInWords(facts),
       ignored === '' ? '' : `Ignored, because the trace is partial: ${ignored}.`,

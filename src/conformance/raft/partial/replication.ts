@@ -184,7 +184,7 @@ function refusedAppend(
   if (keeps(log, from, entries)) return `to keep its log up to index ${log.lastIndex.from}, because no entry conflicts`;
   if (replaced(log, from, entries) === undefined) return 'to keep a log whose terms never decrease';
   if (!receives) return undefined;
-  if (end > most) return `to append no entries after index ${most}, the last that a leader sent`;
+  if (end > most) return `to append no entries after index ${most}, the last index that a leader sent`;
   if (waiting === undefined) return undefined;
   const points = waiting.flatMap(({ prevLogIndex, prevLogTerm }) =>
     prevLogIndex === undefined ? [] : [{ index: prevLogIndex, term: prevLogTerm }],
@@ -349,7 +349,7 @@ export function committed(at: At, index: number, { advanced = false } = {}): voi
         if (isFree || (!advanced && node.wasAcknowledged(index))) after.push(reaching(state, index));
         else
           instead.push(
-            `to have a commit index of at most ${node.allowedCommit}, the highest that its leaders' messages allow`,
+            `to have a commit index of at most ${node.allowedCommit}, because no message from a leader allows a higher commit index`,
           );
       }
       return after.length > 0 ? after : instead.join(', or ');
@@ -486,7 +486,7 @@ export function applied(
       if (from !== undefined && !includes(state.applied, from - 1)) {
         return `to apply entries from index ${inWords({ from: state.applied.from + 1, to: state.applied.to + 1 })} on`;
       }
-      if (to < state.applied.from) return `to keep the entries up to index ${state.applied.from} applied`;
+      if (to < state.applied.from) return `to keep its applied index at ${state.applied.from} or higher`;
       return {
         ...state,
         applied: exactly(to),
@@ -580,8 +580,8 @@ export function notePredecessors(at: At, from: number, entries: Entries, first: 
     at.findings.checked(PARTIAL_RULES.logMatching);
     contradict(at, {
       rule: PARTIAL_RULES.logMatching,
-      allowed: `to have the entry of term ${term} at index ${index} only after an entry of term ${entry.before.value}, as in the log of ${entry.before.node}`,
-      did: `had the entry of term ${term} at index ${index} after one of term ${before}`,
+      allowed: `to have the entry of term ${term} at index ${index} preceded by an entry of term ${entry.before.value}, as in the log of ${entry.before.node}`,
+      did: `had a log with term ${before} at index ${index - 1} and term ${term} at index ${index}`,
     });
   });
 }

@@ -31,7 +31,7 @@ const OF_VOTES = {
   voteLowerTerm: outcome(
     'vote refused (lower term)',
     '§5.1',
-    'The candidate asks for a vote in a term that the server has left.',
+    'The candidate asks for a vote in a term older than the current term of the server.',
   ),
   voteTaken: outcome(
     'vote refused (already given)',
@@ -139,7 +139,7 @@ const OF_ENTRIES = {
   shortened: outcome(
     'log becomes shorter',
     '§5.3',
-    'A follower drops more entries than it appends. It must not keep any of the old ones.',
+    'A follower drops more entries than it appends. It must not keep any of the dropped entries.',
     { rarity: 'rare', by: 'pause:target=leader' },
   ),
   heartbeat: outcome('heartbeat', '§5.2', "A follower's log ends exactly at the prevLogIndex of a heartbeat."),
@@ -156,7 +156,7 @@ const OF_ENTRIES = {
   rejectedLowerTerm: outcome(
     'entries rejected (lower term)',
     '§5.1',
-    'A follower rejects entries of a leader whose term is over.',
+    'A follower rejects entries from a leader whose term is over.',
     {
       rarity: 'uncommon',
       by: 'pause:target=leader',
@@ -198,7 +198,7 @@ const OF_ENTRIES = {
   ackFormerTerm: outcome(
     'answer to a former leadership',
     '§5.1',
-    'A leader receives an answer of an earlier term, which must not count.',
+    'A leader receives a response from an earlier term, and must ignore that response.',
   ),
   committedOwn: outcome(
     'leader commits entries of its term',
@@ -208,7 +208,7 @@ const OF_ENTRIES = {
   committedFormer: outcome(
     'leader commits entries of earlier terms',
     '§5.4.2',
-    'A leader commits entries of earlier terms together with a later one of its own term.',
+    'A leader commits entries of earlier terms together with a later entry from its own term.',
     { rarity: 'uncommon', by: 'kill' },
   ),
 } as const satisfies Record<string, Outcome>;
@@ -250,7 +250,7 @@ const OF_STORAGE = {
   restartShort: outcome(
     'restart without an unsynced suffix',
     'Figure 2',
-    'A restarted server has lost entries. It must not have acknowledged any of them.',
+    'A restarted server has lost entries. It must not have acknowledged any of the lost entries.',
   ),
   restartForgets: outcome(
     'restart without an unsynced term or vote',
@@ -281,7 +281,7 @@ const OF_CHANGES = {
   changeUndone: outcome(
     'configuration undone',
     'thesis §4.1',
-    'A follower drops an uncommitted configuration from its log, and uses the previous one again.',
+    'A follower drops an uncommitted configuration from its log, and returns to the previous configuration.',
     SEEN,
   ),
   leaderRemoved: outcome(
@@ -293,7 +293,7 @@ const OF_CHANGES = {
   snapshotConfigures: outcome(
     'configuration from a snapshot',
     '§7',
-    'A server installs a snapshot whose configuration is not the initial one.',
+    'A server installs a snapshot whose configuration differs from the initial configuration.',
     SEEN,
   ),
   returnsEmpty: outcome(

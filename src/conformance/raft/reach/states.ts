@@ -24,7 +24,7 @@ export const STATES = {
   twoLeaders: state(
     'two leaders at one time',
     '§5.2',
-    'A leader still leads its term while another node already leads a later one.',
+    'A leader still leads its term while another node already leads a later term.',
     { rarity: 'uncommon', by: 'pause:target=leader' },
   ),
   oneShort: state('one vote short', '§5.2', 'A candidacy ends one vote short of a majority.'),
@@ -53,13 +53,13 @@ export const STATES = {
   formerOnMajority: state(
     'entry of an earlier term on a majority',
     '§5.4.2, Figure 8',
-    'A majority has an entry of an earlier term that the leader may not commit yet.',
+    'A majority has an entry, but the leader may not commit it yet, because the entry is from an earlier term.',
     { rarity: 'rare', by: 'kill:target=leader,packet:kind=loss' },
   ),
   commitBeyondVerified: state(
     'commit index beyond the compared entry',
     'Figure 2',
-    "The leader's commit index is beyond the last index that its AppendEntries verifies, and the follower has unverified entries after that index.",
+    "Both leaderCommit and the follower's log go beyond the last entry of an AppendEntries request. The follower must not commit its extra entries.",
   ),
   leaderUnsynced: state(
     "leader's own disk syncs last",

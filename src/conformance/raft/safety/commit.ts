@@ -39,7 +39,7 @@ function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell): void {
       [node.id],
       [
         `${showTime(cluster.nowUs)}: ${node.id}, leader of term ${node.term}, advanced its commit index to ${describeCell(cell)}.`,
-        'A leader may commit entries of earlier terms only together with one of its own term (§5.4.2, Figure 8). Otherwise a later leader may overwrite them.',
+        'A leader may commit entries of earlier terms only together with an entry from its own term (§5.4.2, Figure 8). Otherwise a later leader may overwrite them.',
       ],
     );
   }

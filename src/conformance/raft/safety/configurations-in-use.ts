@@ -53,8 +53,8 @@ export class ConfigurationsInUse {
         [id],
         [
           `From ${showTime(use.sinceUs)} on, ${id} used the configuration with ${use.voters.describe()}.`,
-          `${showTime(timeUs)}: it handled a message. Its log ended at index ${last.index}, and the latest configuration up to there had ${voters.describe()}.`,
-          'A node must use its latest configuration immediately, even one that is uncommitted or comes from a snapshot (thesis §4.1).',
+          `${showTime(timeUs)}: it handled a message. Its log ended at index ${last.index}, and the latest configuration in that log had ${voters.describe()}.`,
+          'A node must use its latest configuration immediately, even if that configuration is uncommitted or comes from a snapshot (thesis §4.1).',
         ],
         timeUs,
       );

@@ -41,12 +41,12 @@ export function sameVoters(cluster: Cluster, snapshot: Configured, end: Cell): v
   const { node, voters, timeUs } = snapshot;
   cluster.report(
     'SnapshotConfiguration',
-    `${node} has a snapshot to index ${end.index} whose configuration differs from the log's at that index`,
+    `${node} has a snapshot up to index ${end.index} with a different configuration than the log had at that index`,
     [node, end.node],
     [
-      `${showTime(end.timeUs)}: ${end.node} had index ${end.index} of term ${end.term}. The latest configuration up to there had ${end.voters.describe()}.`,
+      `${showTime(end.timeUs)}: ${end.node} had index ${end.index} of term ${end.term}. The latest configuration up to that index had ${end.voters.describe()}.`,
       `${showTime(timeUs)}: ${node} had a snapshot up to the same entry. Its configuration had ${voters.describe()}.`,
-      'A snapshot replaces the entries that changed the configuration, so it must contain the latest one (thesis §5.1). Otherwise the node counts the wrong votes.',
+      'A snapshot replaces the entries that changed the configuration, so the snapshot must contain the latest configuration (thesis §5.1). Otherwise the node counts the wrong votes.',
     ],
     timeUs,
   );

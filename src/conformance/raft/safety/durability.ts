@@ -69,7 +69,7 @@ function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Ac
   if (difference === undefined) return;
   cluster.report(
     'AckMatchesLeader',
-    `${node.id} acknowledged entries up to ${index} to ${to}, but its log differs from index ${difference} on`,
+    `${node.id} acknowledged entries up to index ${index} to ${to}, but their logs differ, starting at index ${difference}`,
     [node.id, to],
     [
       `${to}, leader of term ${leader.term}, has ${describeCell(expected)}.`,

@@ -17,7 +17,7 @@ export function receiveVoteRequest(
     if (node.unanswered[candidate.place] === true) {
       cluster.report(
         'PreVoteAnswered',
-        `${node.id} did not answer a pre-vote request of ${candidate.id}`,
+        `${node.id} did not answer a pre-vote request from ${candidate.id}`,
         [node.id, candidate.id],
         [
           `${node.id} had received a pre-vote request from ${candidate.id} and not answered it.`,
@@ -108,7 +108,7 @@ export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: T
         [node.id, from],
         [
           `${node.id} had not voted in term ${term}; its log ended at ${describeCell(node.last)}.`,
-          `${showTime(timeUs)}: ${from} asked for its vote with a log that is at least as up-to-date, and did not get it (§5.4.1). If nodes refuse such votes, the cluster may never elect a leader.`,
+          `${showTime(timeUs)}: ${from} asked for its vote with a log that is at least as up-to-date, but ${node.id} did not grant the vote (§5.4.1). If nodes refuse such votes, the cluster may never elect a leader.`,
         ],
         timeUs,
       );

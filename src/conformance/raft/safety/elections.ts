@@ -52,7 +52,7 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
     [voter, vote.candidate],
     [
       `${showTime(candidate.timeUs)}: ${vote.candidate} campaigned in term ${term} with a log that ends at ${describeCell(log)}.`,
-      `${showTime(vote.timeUs)}: ${voter} voted for it, though its own log ended at ${describeCell(own)}.`,
+      `${showTime(vote.timeUs)}: ${voter} voted for ${vote.candidate}, though its own log ended at ${describeCell(own)}.`,
     ],
     vote.timeUs,
   );
@@ -95,7 +95,7 @@ export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, vot
       [other.node, node.id],
       [
         `${showTime(other.timeUs)}: ${other.node} became leader of term ${term}.`,
-        `${showTime(cluster.nowUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
+        `${showTime(cluster.nowUs)}: ${node.id} became leader of term ${term}, with votes from ${voters.join(', ')}.`,
       ],
     );
   }
@@ -112,7 +112,7 @@ export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, vot
       [node.id],
       [
         ...electorate.explain(node.id),
-        `${showTime(cluster.nowUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
+        `${showTime(cluster.nowUs)}: ${node.id} became leader of term ${term}, with votes from ${voters.join(', ')}.`,
         `It had received votes in this term from: ${[...new Set([...granted, ...heard])].join(', ') || 'nobody'}.`,
       ],
     );
@@ -147,7 +147,7 @@ function quorumDistinct(
     [node.id],
     [
       `${node.id} had received ${count(node.grants, 'message that grants', 'messages that grant')} it a vote in term ${term}.`,
-      `${showTime(cluster.nowUs)}: it became leader, by the votes of ${voters.join(', ')}. ${distinct === 1 ? 'That is 1 node' : `These are ${distinct} different nodes`}; a majority is ${majority}.`,
+      `${showTime(cluster.nowUs)}: it became leader, with votes from ${voters.join(', ')}. ${distinct === 1 ? 'That is 1 node' : `These are ${distinct} different nodes`}; a majority is ${majority}.`,
     ],
   );
 }

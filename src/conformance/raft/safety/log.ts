@@ -85,7 +85,7 @@ function truncation(cluster: Cluster, node: RaftNode, from: number, entries: rea
       [node.id],
       [
         what,
-        `They were replaced by ${replacement}. That is not a conflict, so the node must keep its entries (§5.3); otherwise acknowledged entries may be lost.`,
+        `The removed entries were replaced by ${replacement}. That is not a conflict, so the node must keep its entries (§5.3); otherwise acknowledged entries may be lost.`,
       ],
     );
   }
@@ -118,7 +118,7 @@ function add(cluster: Cluster, node: RaftNode, last: Cell, entry: EntryRef): Cel
 
 function mismatch(cluster: Cluster, added: Cell, other: Cell): void {
   const difference = firstDifference(added, other);
-  const what = difference === added.index ? 'the entries differ' : `the logs differ before it, at index ${difference}`;
+  const what = difference === added.index ? 'the entries differ' : `the logs differ earlier, at index ${difference}`;
   const logs =
     other.node === added.node
       ? `an earlier and a later log of ${added.node}`
@@ -173,7 +173,7 @@ export function installSnapshot(
       [node.id],
       [
         `${node.id} had ${describeCell(same)}, and further entries up to index ${before.index}.`,
-        `${showTime(cluster.nowUs)}: it installed a snapshot that ends at index ${index} and kept ${count(log.length, 'entry')} after it. It must keep all of them (Figure 13).`,
+        `${showTime(cluster.nowUs)}: it installed a snapshot that ends at index ${index} and kept ${count(log.length, 'entry')} after that index. A node must keep all entries that follow a matching snapshot (Figure 13).`,
       ],
     );
   }

@@ -247,7 +247,7 @@ class RaftSafety implements Checker {
         this.events === 0 && 'The trace is empty, so no rule was checked.',
         doubtMissingStarts(silent, consumed),
         cluster.highestCommit === 0 &&
-          `No entry was committed in the trace, so hardly any rule was checked. It has ${consumed}.`,
+          `No entry was committed in the trace, so hardly any rule was checked. The trace has ${consumed}.`,
       ],
       ifValid: `Raft's safety properties hold over ${consumed}.`,
     });

@@ -72,7 +72,7 @@ export class Reads {
     if (latest === undefined || latest.term <= term) return;
     cluster.report(
       'LeaseDisjoint',
-      `${node} served a read by its lease of term ${term}, although ${latest.node} already led term ${latest.term}`,
+      `${node} served a lease read in term ${term}, although ${latest.node} already led term ${latest.term}`,
       [node, latest.node],
       [
         `${showTime(latest.timeUs)}: ${latest.node} became leader of term ${latest.term}.`,
@@ -99,7 +99,7 @@ export class Reads {
             ]
           : []),
         `${showTime(arrival.timeUs)}: a read arrived at ${node}.`,
-        `${showTime(timeUs)}: ${node} served it by ${how} from the state after index ${index}, so the read misses later writes (§8).`,
+        `${showTime(timeUs)}: ${node} served the read by ${how} from the state after index ${index}, so the read misses later writes (§8).`,
       ],
       timeUs,
     );

@@ -4,7 +4,7 @@ import { BRIEF, HASTY, SHORT } from './triggers.js';
 export const AUTHENTICATION: readonly PatchedMutant[] = [
   {
     name: 'pbft-unauthenticated-sender',
-    summary: 'replicas do not authenticate messages: anybody can write in the name of another replica',
+    summary: 'replicas do not authenticate messages: anybody can impersonate a replica',
     origin:
       "consensus guide, item S8; johnhenry/raijin issues #5, #6 (small project); sawtooth-pbft commit eabb82b (''any node not in the network'')",
     patch: `
@@ -20,7 +20,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-signer-differs-from-body-id',
-    summary: 'a vote counts for the replica that it names, even if another one signed it',
+    summary: 'replicas trust the sender name in a vote, even if a different replica signed the vote',
     origin: "sawtooth-pbft PR #115 (commit e7b4ba2, ''serious security issue'')",
     patch: `
 --- src/consensus/pbft/pbft.ts
@@ -68,7 +68,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-certificate-duplicate-signers',
-    summary: 'a certificate is valid even if one replica signed it several times',
+    summary: 'several signatures from the same replica count as separate votes in a certificate',
     origin: 'sawtooth-pbft commit 58dca88 (implicit vote unverified); raijin issue #7',
     patch: `
 --- src/consensus/pbft/certificates.ts
@@ -89,7 +89,8 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-mac-attack',
-    summary: 'a replica that cannot authenticate a request rejects it even after f+1 others have vouched for it',
+    summary:
+      'a replica rejects a request that it cannot authenticate, even after f+1 other replicas have vouched for the request',
     origin: "Clement et al. NSDI'09 (Aardvark) abstract: one faulty client makes PBFT unusable",
     patch: `
 --- src/consensus/pbft/normal-case.ts
@@ -139,7 +140,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-certificate-prepares-of-other-view',
-    summary: 'the PREPAREs of a prepared certificate may be from another view than its pre-prepare',
+    summary: 'replicas accept a prepared certificate whose PREPAREs and pre-prepare are from different views',
     origin: 'planted: PBFT §4.2 asks for the same view, sequence number and digest',
     patch: `
 --- src/consensus/pbft/certificates.ts

@@ -59,7 +59,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-ckpt-state-transfer-unverified',
-    summary: 'a replica installs the state that another one sends without checking that a quorum signed it',
+    summary: 'a replica installs state from another replica without checking that a quorum signed that state',
     origin:
       'FISCO-BCOS PR #5168 (FIB-127); bft-smart commit b63112bf (hasValidProof did not compare values); bft-smart issue #62',
     patch: `
@@ -91,7 +91,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-ckpt-laggard-never-recovers',
-    summary: 'nobody tells a replica that has fallen behind about the latest stable checkpoint',
+    summary: 'a lagging replica is never told about the latest stable checkpoint',
     origin: 'vmware/concord-bft PR #912; hyperledger-labs/SmartBFT issue #350; fabric issue #1857',
     patch: `
 --- src/consensus/pbft/retransmission.ts

@@ -65,7 +65,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-duplicate-votes-counted',
-    summary: 'a replica counts votes, not voters: two votes of one replica count as two',
+    summary: 'a replica counts votes, not voters: two votes from the same replica count as two',
     origin: 'raijin issue #7 (VIEW-CHANGE pushed without dedup); analog xnnyygn/xraft #27',
     patch: `
 --- src/consensus/pbft/normal-case.ts
@@ -180,7 +180,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-dropped-session-reopened',
-    summary: "a replay of a client's first request is executed again once its session has been dropped",
+    summary: "a replay of a client's first request is executed again once the client's session has been dropped",
     origin: "Assay's own reference PBFT",
     patch: `
 --- src/consensus/kv/sessions.ts
@@ -202,7 +202,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-client-accepts-first-reply',
-    summary: 'a client accepts the first reply instead of waiting for f+1 equal ones',
+    summary: 'a client accepts the first reply instead of waiting for f+1 matching replies',
     origin: 'sawtooth-rfcs PR #19 discussion of the f+1 reply rule',
     patch: `
 --- src/systems/pbft/client.ts
@@ -237,7 +237,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   {
     name: 'pbft-readonly-starves-ordered-ops',
     summary:
-      'a replica that starts a view change alone never learns what the others execute, so one lying traitor can deny a client its quorum of matching replies',
+      'a replica that starts a view change alone never learns what the other replicas execute; if a traitor also lies, clients get too few matching replies',
     origin:
       "Berger et al. SRDS'21, arXiv 2107.11144 abstract (20-year-old liveness flaw in PBFT's read-only optimization)",
     patch: `
@@ -259,7 +259,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-execute-out-of-order',
-    summary: 'a replica executes a committed batch although an earlier one is missing',
+    summary: 'a replica executes a committed batch although an earlier batch is missing',
     origin: 'FISCO-BCOS PR #5167 (FIB-128)',
     patch: `
 --- src/consensus/pbft/normal-case.ts
@@ -356,7 +356,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-quorum-2f1-when-n-not-3f1',
-    summary: 'a quorum is 2f+1 replicas even if there are more than 3f+1',
+    summary: 'a quorum is 2f+1 replicas even if there are more than 3f+1 replicas',
     origin: 'celo-org/celo-blockchain issue #117 and arXiv 1901.07160 (IBFT 5.2.1: n=5 needs 4, not 3)',
     patch: `
 --- src/consensus/pbft/pbft.ts
@@ -404,7 +404,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-backup-proposes',
-    summary: 'a replica accepts a pre-prepare of a replica that is not the primary',
+    summary: 'a replica accepts a pre-prepare from a replica that is not the primary',
     origin: 'Castro & Liskov 4.2',
     patch: `
 --- src/consensus/pbft/normal-case.ts

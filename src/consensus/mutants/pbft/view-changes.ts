@@ -58,7 +58,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-view-goes-backwards',
-    summary: 'a replica obeys the NEW-VIEW of an earlier view and goes back to it',
+    summary: 'a replica accepts an old NEW-VIEW and goes back to an earlier view',
     origin: "raijin issue #18 (measured); sawtooth-pbft commit 014efac (''prevent re-use of an old NewView'')",
     patch: `
 --- src/consensus/pbft/view-change.ts
@@ -78,7 +78,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   {
     name: 'pbft-vc-not-highest-view-certificate',
     summary:
-      'if different batches prepared for one sequence number, a new view proposes the one of the lowest view, not of the highest',
+      'if different batches prepared for one sequence number, a new view proposes the batch from the oldest view instead of the newest',
     origin: "celo-org/celo-blockchain PR #366 (''PREPARED block with the highest round number'')",
     patch: `
 --- src/consensus/pbft/certificates.ts
@@ -184,7 +184,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-messages-not-retransmitted',
-    summary: 'messages of a view change are sent only once: a replica that missed one never gets it',
+    summary: 'lost view-change messages are never resent',
     origin: 'vmware/concord-bft PRs #704, #1282',
     patch: `
 --- src/consensus/pbft/retransmission.ts
@@ -203,7 +203,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-decision-of-one',
-    summary: 'a replica believes a single other replica about what was executed, instead of f+1',
+    summary: 'a replica trusts a single report that a batch was executed, instead of waiting for f+1 reports',
     origin:
       "the rule of f+1 left out, as in 'pbft-client-accepts-first-reply'; the purpose of the message: Berger et al. SRDS'21, arXiv 2107.11144",
     patch: `
@@ -299,7 +299,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-lock-without-unlock',
-    summary: 'a replica that has prepared a batch never accepts a different one from a new view',
+    summary: 'a replica that has prepared a batch never accepts a different batch from a new view',
     origin:
       'Consensys quorum issue #305; celo issue #116, PR #200; 0xPolygon/pbft-consensus PRs #19, #82 (test cases); linera-protocol PR #891',
     patch: `
@@ -321,7 +321,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-reproposal-time-check',
-    summary: 'backups reject a batch that a new view proposes again, because it is too old',
+    summary: 'backups reject a batch that a new view proposes again, because the batch is too old',
     origin: 'hyperledger-indy/indy-plenum issue #1488 (pause 2 of 4 nodes for 30 min -> perpetual view change)',
     patch: `
 --- src/consensus/pbft/normal-case.ts
@@ -385,7 +385,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-timer-ignores-later-views',
-    summary: 'the view-change timer may never start, because replicas in later views do not count toward its quorum',
+    summary:
+      'the view-change timer may never start, because replicas in later views do not count toward the quorum that starts the timer',
     origin: 'Castro and Liskov §4.5.2, read literally, on a network that loses messages',
     patch: `
 --- src/consensus/pbft/view-change.ts
@@ -403,7 +404,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-timer-before-quorum',
-    summary: 'the timer for the NEW-VIEW starts without a quorum, so a replica that is alone runs ahead of the others',
+    summary: 'the timer for the NEW-VIEW starts without a quorum, so an isolated replica keeps moving to later views',
     origin: 'Castro and Liskov §4.5.2',
     patch: `
 --- src/consensus/pbft/view-change.ts

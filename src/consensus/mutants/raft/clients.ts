@@ -85,7 +85,8 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'session-expiry-local-clock',
-    summary: 'each node forgets a session after an election timeout on its own clock, and then executes a retry again',
+    summary:
+      'each node forgets a session after an election timeout on its own clock, so a retried command is executed twice',
     origin: 'Raft thesis §6.3; apache/ratis PR #915',
     patch: `
 --- src/consensus/raft/commitment.ts
@@ -114,12 +115,14 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
       workload: 'append',
       seeds: 15,
       noticedBy: 'trace',
-      steps: { blind: 'all nodes apply the same entries; their states differ if only some have forgotten the session' },
+      steps: {
+        blind: 'all nodes apply the same entries; their states differ if only some nodes have forgotten the session',
+      },
     },
   },
   {
     name: 'session-dedup-latest-only',
-    summary: "only a client's latest command counts as executed: a late copy of an earlier one is executed again",
+    summary: "nodes deduplicate only a client's latest command, so a late copy of an earlier command is executed again",
     origin: 'Raft thesis §6.3',
     patch: `
 --- src/consensus/kv/state-machine.ts
@@ -137,7 +140,7 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'packet:kind=late-requests,links=all,delay=600ms,probability=0.2,duration=10s,interval=1ms',
       noticedBy: 'history',
       steps: {
-        blind: "all nodes execute the command again, so their states agree; only the clients' history shows it",
+        blind: "all nodes execute the command again, so their states agree; only the clients' history shows the bug",
       },
     },
   },
@@ -160,7 +163,7 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
       workload: 'append',
       noticedBy: 'history',
       steps: {
-        blind: "all nodes execute the command again, so their states agree; only the clients' history shows it",
+        blind: "all nodes execute the command again, so their states agree; only the clients' history shows the bug",
       },
     },
   },
@@ -184,7 +187,7 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'client-empty-value-is-none',
-    summary: 'a write of 0, false or an empty text stores no value',
+    summary: 'a write of 0, false or an empty string stores no value',
     origin: "planted: JavaScript's || in place of ??",
     patch: `
 --- src/consensus/kv/store.ts

@@ -4,7 +4,7 @@ import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS, UNEVEN_LOGS } from './triggers
 export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'elect-strict-term-never-reset-vote',
-    summary: 'votedFor is never cleared when the term rises: after one election nobody can win another',
+    summary: 'votedFor is never cleared when the term rises: after one election no node can win a later election',
     origin: 'analog: vesoft-inc/nebula PR #2419',
     patch: `
 --- src/consensus/raft/raft.ts
@@ -292,7 +292,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'elect-term-reverts-on-truncate',
-    summary: "cutting a conflicting suffix sets currentTerm back to the last entry's term",
+    summary: "truncating conflicting entries sets currentTerm back to the last entry's term",
     origin: 'nats-io/nats-server PR #5975; RedisLabs/raft commit 699e87d',
     patch: `
 --- src/consensus/raft/follower.ts
@@ -336,7 +336,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'elect-vote-denied-same-candidate-retry',
-    summary: 'a node refuses the candidate that it has voted for, if the request arrives again',
+    summary: 'a node refuses a repeated vote request from the candidate that it already voted for',
     origin: 'vesoft-inc/nebula PR #2419',
     patch: `
 --- src/consensus/raft/election.ts
@@ -352,7 +352,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
         'packet:kind=duplicate,probability=1,links=all,interval=1ms,kill:target=leader,duration=300ms,interval=200ms',
       options: { ...FAST, checkQuorum: false },
       noticedBy: 'steps',
-      steps: { rule: 'HandleRequestVoteRequest', onlyIf: 'voters do not stick to their leader' },
+      steps: { rule: 'HandleRequestVoteRequest', onlyIf: 'leader stickiness is off' },
     },
   },
   {
@@ -380,7 +380,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
     name: 'elect-timer-not-reset-on-vote',
     summary:
-      'a vote does not restart the election timer, so the voter soon campaigns against the candidate that it voted for',
+      'granting a vote does not restart the election timer, so the voter soon campaigns against the candidate that it voted for',
     origin: 'hashicorp/raft commit 30f065a; Raft Figure 2',
     patch: `
 --- src/consensus/raft/election.ts
@@ -394,7 +394,9 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
       ...BRIEF,
       nemesis: `${LONELY_LEADERS},${SLOW_LINKS}`,
       noticedBy: 'trace',
-      steps: { blind: 'steps have no durations; the rule `NoEarlyElection` knows when the node has voted' },
+      steps: {
+        blind: 'the step check ignores timing; the rule `NoEarlyElection` checks the time since the node voted',
+      },
     },
   },
   {
@@ -415,13 +417,13 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'kill:target=leader,duration=1500ms,interval=1s',
       load: { timeLimitMs: 150_000, rate: 3, concurrency: 3 },
       noticedBy: 'steady-service',
-      steps: { blind: 'steps have no durations', safety: 'TimelyElection' },
+      steps: { blind: 'the step check ignores timing', safety: 'TimelyElection' },
     },
   },
   {
     name: 'elect-timer-reset-by-any-request',
     summary:
-      'a refused request for a vote restarts the election timer: a node that cannot win keeps the others waiting',
+      'refusing a vote restarts the election timer, so a candidate that cannot win keeps other nodes from campaigning',
     origin: 'Raft Figure 2, "Rules for Servers"',
     patch: `
 --- src/consensus/raft/election.ts
@@ -435,7 +437,8 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'partition:shape=random-links,duration=600ms,interval=50ms',
       noticedBy: 'trace',
       steps: {
-        blind: 'steps have no durations; the rule `TimelyElection` knows when the node has last heard a leader',
+        blind:
+          'the step check ignores timing; the rule `TimelyElection` checks the time since the node last heard from a leader',
       },
     },
   },

@@ -32,7 +32,7 @@ export const LEADERSHIP_TRANSFER: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'transfer-serves-clients',
-    summary: 'a leader takes requests while it hands its leadership over',
+    summary: 'a leader keeps accepting requests during a leadership transfer',
     origin: 'Raft thesis §3.10; tikv/raft-rs PR #283',
     patch: `
 --- src/consensus/raft/clients.ts
@@ -52,7 +52,7 @@ export const LEADERSHIP_TRANSFER: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'transfer-never-resumes',
-    summary: 'a leader whose transfer failed takes no requests ever again',
+    summary: 'after a failed leadership transfer, the leader never accepts requests again',
     origin: 'hashicorp/raft PR #493',
     patch: `
 --- src/consensus/raft/leadership-transfer.ts
@@ -75,7 +75,7 @@ export const LEADERSHIP_TRANSFER: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'transfer-obeys-former-leader',
-    summary: 'a node campaigns because the leader of an earlier term tells it to, and so deposes the current leader',
+    summary: 'a node obeys a TimeoutNow from an earlier term, and its campaign deposes the current leader',
     origin: 'Raft thesis §3.10 and §5.1',
     patch: `
 --- src/consensus/raft/leadership-transfer.ts

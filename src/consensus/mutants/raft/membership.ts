@@ -105,7 +105,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-snapshot-omits-configuration',
-    summary: 'a snapshot does not contain the configuration, so a node returns to the initial one',
+    summary: 'a snapshot does not contain the configuration, so a node returns to the initial configuration',
     origin: 'Raft thesis §5.1',
     patch: `
 --- src/consensus/raft/compaction.ts
@@ -188,7 +188,8 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-joint-union-quorum',
-    summary: 'in joint consensus, one majority of all old and new voters decides',
+    summary:
+      'in joint consensus, a single majority of all voters is enough, instead of separate majorities of the old and the new voters',
     origin: 'microsoft/CCF issue #3948',
     patch: `
 --- src/consensus/raft/quorum.ts
@@ -203,7 +204,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
     kill: {
       ...JOINT_SHRINKS,
       noticedBy: 'trace',
-      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'one of the two lists lacks its majority' },
+      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the entry lacks a majority of either the old or the new voters' },
     },
   },
   {
@@ -258,7 +259,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
     kill: {
       ...LEADER_LEAVES,
       noticedBy: 'trace',
-      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the latest configuration lacks its majority' },
+      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the entry lacks a majority in the latest configuration' },
     },
   },
   {
@@ -367,7 +368,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-learner-campaigns',
-    summary: 'a learner campaigns when it hears no leader',
+    summary: 'a learner campaigns when it does not hear from a leader',
     origin: 'hashicorp/raft commit 656e6c0; etcd-io/raft commit db54973',
     patch: `
 --- src/consensus/raft/election.ts
@@ -397,13 +398,13 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'membership:change=replace,duration=300ms,interval=300ms,rounds=1',
       load: { ...BRIEF.load, rate: 5 },
       noticedBy: 'membership',
-      steps: { blind: 'messages may be lost, so sending none is not a wrong step' },
+      steps: { blind: 'the specification allows message loss, so a missing message is not a violation' },
     },
   },
   {
     name: 'member-joint-left-only-by-its-author',
     summary:
-      'only the leader that appended a joint configuration leaves it: after a leader change, the members never change again',
+      'a new leader does not finish the joint consensus that an earlier leader began, so the membership never changes again',
     origin: 'Raft thesis §4.3',
     patch: `
 --- src/consensus/raft/membership.ts
@@ -417,7 +418,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: `membership:change=remove,duration=50ms,interval=50ms,${LONELY_LEADERS},${SLOW_LINKS}`,
       options: { ...FAST, membershipChanges: 'joint' },
       noticedBy: 'trace',
-      steps: { blind: 'the specification lets a leader wait for any time; the rule `JointConsensusEnds` does not' },
+      steps: { blind: 'the specification lets a leader wait indefinitely; the rule `JointConsensusEnds` does not' },
     },
   },
   {

@@ -45,7 +45,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'persist-ack-before-fsync',
-    summary: 'a follower acknowledges entries before its disk has them',
+    summary: 'a follower acknowledges entries before syncing them to disk',
     origin: 'nats-io/nats-server issues #7564, #7567; camunda/camunda issue #4160; lni/dragonboat issue #201',
     patch: `
 --- src/consensus/raft/raft.ts
@@ -59,7 +59,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'persist-leader-counts-unsynced-self',
-    summary: 'the leader counts its own entry toward the majority before its disk has it',
+    summary: 'the leader counts its own entry toward the majority before syncing the entry to disk',
     origin: 'etcd-io/etcd issue #14370; Raft thesis §10.2.1',
     patch: `
 --- src/consensus/raft/commitment.ts
@@ -81,7 +81,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'persist-ignores-failed-write',
-    summary: 'after a write that failed, a node continues as if its disk had the records',
+    summary: 'a node ignores a failed disk write and continues as if the records were stored',
     origin: 'cockroachdb/cockroach PR #37102; rostamlabs/rostam issue #94',
     patch: `
 --- src/consensus/node/host.ts
@@ -103,7 +103,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'persist-cuts-damaged-log',
-    summary: 'a node mistakes a damaged record for the end of its log, and forgets all later ones',
+    summary: 'a node mistakes a damaged record for the end of its log, and forgets all later records',
     origin: 'Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage (FAST 2018)',
     patch: `
 --- src/consensus/node/wal.ts
@@ -174,7 +174,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
       options: { ...FAST, checkQuorum: false, reads: 'log', retries: false, maxEntriesPerMessage: 1 },
       seeds: 10,
       noticedBy: 'trace',
-      steps: { rule: 'Restart', onlyIf: 'the entries that are back are from an earlier term' },
+      steps: { rule: 'Restart', onlyIf: 'the entries that reappear are from an earlier term' },
     },
   },
   {
@@ -206,7 +206,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
       ...CRASHES_IN_SNAPSHOTS,
       noticedBy: 'trace',
       steps: {
-        blind: 'a step does not show the state that a node recovers; invariants compare it with that of others',
+        blind: 'a step does not show the state that a node recovers; invariants compare that state across nodes',
       },
     },
   },

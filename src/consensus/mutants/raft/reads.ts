@@ -83,7 +83,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
     name: 'read-index-former-round-echoed',
     summary:
       'a rejection echoes the heartbeat number of an earlier term, so a restarted leader can mistake it for an answer to its latest heartbeat',
-    origin: 'this core, found by reading it',
+    origin: 'a bug in the reference Raft, found by reading the code',
     patch: `
 --- src/consensus/raft/follower.ts
 @@ roundOf
@@ -194,7 +194,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
       options: { reads: 'lease', preVote: false },
       noticedBy: 'trace',
       steps: {
-        blind: 'steps have no durations; the safety rule knows when the voter last heard from its leader',
+        blind: 'the step check ignores timing; the safety rule knows when the voter last heard from its leader',
         safety: 'LeaderStickiness',
       },
     },
@@ -203,7 +203,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
     name: 'lease-stickiness-to-later-terms-only',
     summary:
       'a node enters a later term because of a response, and then votes in that term although it has just heard from its leader',
-    origin: 'this core, found by its specification',
+    origin: 'a bug in the reference Raft, found by checking it against the specification',
     patch: `
 --- src/consensus/raft/election.ts
 @@ handleRequestVote
@@ -219,7 +219,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
       noticedBy: 'trace',
       notYet:
         'needs a rare order of events: a leader is cut off, a rejection moves a voter to a later term, and a candidate asks for its vote within one election timeout; test/unit/consensus/raft/reads.test.ts constructs it',
-      steps: { blind: 'steps have no durations, so they do not show that the voter had just heard from its leader' },
+      steps: { blind: 'the step check ignores timing, so it cannot see that the voter had just heard from its leader' },
     },
   },
   {
@@ -279,7 +279,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'lease-wall-clock',
-    summary: 'leases and the time since the last contact follow the wall clock, which may jump',
+    summary: 'nodes measure leases and the time since the last leader contact with the wall clock, which may jump',
     origin: 'sofastack/sofa-jraft issue #24; tikv/tikv issue #964',
     patch: `
 --- src/consensus/node/host.ts
@@ -299,13 +299,13 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: `clock:kind=jump,target=all,duration=300ms,interval=200ms,${LONELY_LEADERS}`,
       options: { ...FAST, reads: 'lease' },
       noticedBy: 'availability',
-      steps: { blind: 'steps have no durations' },
+      steps: { blind: 'the step check ignores timing' },
     },
   },
   {
     name: 'lease-checked-before-pause',
     summary:
-      'a leader checks its lease against the time of its latest heartbeat, although it may have been paused since',
+      'a leader checks its lease against the time of its latest heartbeat instead of the current time, so the lease outlasts a process pause',
     origin: 'hashicorp/raft issue #603; tikv/tikv issue #964',
     patch: `
 --- src/consensus/raft/reads.ts
@@ -353,7 +353,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: `${LONELY_LEADERS},kill:target=one,duration=1ms,interval=60ms`,
       options: { ...FAST, reads: 'lease' },
       noticedBy: 'trace',
-      steps: { blind: 'steps have no durations' },
+      steps: { blind: 'the step check ignores timing' },
     },
   },
 ];

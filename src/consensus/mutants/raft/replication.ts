@@ -78,7 +78,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'repl-no-truncate-tail',
-    summary: 'a follower overwrites conflicting entries but keeps the old ones after them',
+    summary: 'a follower overwrites conflicting entries but keeps the stale entries that follow',
     origin: 'mofa-org/mofa issue #1150',
     patch: `
 --- src/consensus/raft/follower.ts
@@ -98,7 +98,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'repl-skip-prevterm-check',
-    summary: 'a follower checks that it has an entry at prevLogIndex, but not its term',
+    summary: 'a follower checks that it has an entry at prevLogIndex, but does not check the term of that entry',
     origin: 'willemt/raft commit 3fc7f32; Raft §5.3',
     patch: `
 --- src/consensus/raft/follower.ts
@@ -148,7 +148,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'repl-reply-from-old-leadership-counted',
-    summary: 'a leader counts answers to messages from an earlier term in which it led',
+    summary: 'a leader counts late responses to messages that it sent in an earlier term',
     origin: 'openraft change-log a80579ef; willemt/raft commit 8b444aa',
     patch: `
 --- src/consensus/raft/replication.ts
@@ -216,13 +216,13 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
       noticedBy: 'availability',
       steps: {
         blind:
-          'messages may be lost, so sending none is not a wrong step; the bug only keeps the follower from catching up',
+          'the specification allows message loss, so a missing message is not a violation; the bug only keeps the follower from catching up',
       },
     },
   },
   {
     name: 'repl-rollback-on-stepdown',
-    summary: 'in a new term a node removes all entries after its commitIndex, even acknowledged ones',
+    summary: 'in a new term a node removes all entries after its commitIndex, even entries that it has acknowledged',
     origin: 'microsoft/CCF issue #5674; vesoft-inc/nebula PR #1303',
     patch: `
 --- src/consensus/raft/raft.ts
@@ -328,7 +328,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'kill:target=one,duration=3s,interval=100ms',
       seeds: 15,
       noticedBy: 'steady-service',
-      steps: { blind: 'messages may be lost, so sending none is not a wrong step' },
+      steps: { blind: 'the specification allows message loss, so a missing message is not a violation' },
     },
   },
   {

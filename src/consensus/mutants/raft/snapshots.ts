@@ -22,7 +22,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'snap-discards-valid-suffix',
-    summary: 'a node that installs a snapshot drops the entries after it, although they match',
+    summary: 'a node that installs a snapshot drops all later entries, although its log matches the snapshot',
     origin: 'camunda/camunda issue #6092; Raft figure 13',
     patch: `
 --- src/consensus/raft/compaction.ts
@@ -67,7 +67,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'snap-omits-session-table',
-    summary: 'snapshots do not include client sessions: a restored node executes a retry again',
+    summary: 'snapshots do not include client sessions: a restored node executes a retried command twice',
     origin: 'logcabin commits 31588db, 445f383',
     patch: `
 --- src/consensus/kv/state-machine.ts
@@ -222,7 +222,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'partition:shape=isolate-one,duration=2s,interval=500ms,rounds=1',
       options: { ...FAST, snapshotEntries: 4, trailingEntries: 0 },
       noticedBy: 'catch-up',
-      steps: { blind: 'messages may be lost, so sending none is not a wrong step' },
+      steps: { blind: 'the specification allows message loss, so a missing message is not a violation' },
     },
   },
   {

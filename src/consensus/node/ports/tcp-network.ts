@@ -169,7 +169,7 @@ function excerpt(text: string): string {
 export function listenOn(server: Server, host: string, port: number, what: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException) => {
-      const reason = error.code === 'EADDRINUSE' ? 'another process listens there' : messageOf(error);
+      const reason = error.code === 'EADDRINUSE' ? 'another process is using that port' : messageOf(error);
       reject(
         new AssayError(
           'port-taken',

@@ -65,7 +65,7 @@ describe('decisions learnt from other replicas, in the steps of PBFT', () => {
     await diverges(
       'LearnDecision',
       [...heard, turns('n2'), ...says('n2', 5, 'x'), decides(['n1', 'n2'])],
-      'the one from n2 came with digest x',
+      'the vote from n2 was sent with digest x',
     );
   });
 

@@ -69,11 +69,11 @@ describe('a counted vote that does not match is told as it came', () => {
       stabilizes('n2', 4, ['n4', 'n2', 'n3']),
     );
     expect(text).toContain('n2 counts a CHECKPOINT for 4 from n4, but received it with another digest');
-    expect(text).toContain('the one from n4 came with digest x');
+    expect(text).toContain('the vote from n4 was sent with digest x');
   });
 
   it.each([
-    ['the one from n1 came with digest x', receive('n2', 'n1', prePrepare(0, 4, 'x'))],
+    ['the vote from n1 was sent with digest x', receive('n2', 'n1', prePrepare(0, 4, 'x'))],
     ['this one is from n4', receive('n2', 'n4', prePrepare(0, 4, 'd4', 'n4'))],
   ])('an accepted pre-prepare: %s', async (came, line) => {
     expect(await told(turns('n1'), line, accepts('n2', 0, 4))).toContain(came);

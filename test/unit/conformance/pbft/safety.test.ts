@@ -592,7 +592,7 @@ describe('pbft-safety with incomplete or foreign traces', () => {
       title: 'n2 executed sequence number 3 after 3',
       nodes: ['n2'],
       story: [
-        'n2 had executed everything up to 3.',
+        'n2 had executed everything up to sequence number 3.',
         expect.stringMatching(/^\d\.\d{3} s: it executed 3 next\.$/),
         'AppliedContiguous (§4.2): An honest replica executes all sequence numbers in order, starting at 1, without gaps.',
       ],
@@ -612,7 +612,7 @@ describe('pbft-safety with incomplete or foreign traces', () => {
     ]);
     expect(summary).toBe('Not PBFT (ExactlyOnce): n1 executed request 28 of client c7.1 again.');
     expect(anomalies[0]?.story[0]).toBe(
-      'At sequence number 4, request 28 of client c7.1 or a later one had been executed.',
+      'At sequence number 4, request 28 of client c7.1 or a later request from that client had been executed.',
     );
     expect(anomalies[0]?.clients).toEqual([client]);
     expect(client).toMatch(/^c7\.1\..{43}$/);

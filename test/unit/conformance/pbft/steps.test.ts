@@ -108,7 +108,7 @@ describe('pbft-steps', () => {
     expect([empty.verdict, empty.summary]).toEqual(['unknown', 'The trace is empty, so no step was checked.']);
     const idle = await judgeEvents(eventsOf(STARTS));
     expect(idle.verdict).toBe('unknown');
-    expect(idle.summary).toContain('matched trivially');
+    expect(idle.summary).toContain('Few rules were checked');
     const silent = await judgeEvents(
       eventsOf(BEGINNING.filter(([node, { name }]) => node !== 'n4' || name !== 'InitReplica')),
     );
@@ -260,7 +260,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     await diverges(
       'HandleNewView',
       [...IN_VIEW_1.filter((_, index) => index !== place), next('n4')],
-      'accept all pre-prepares with which view 1 begins',
+      'accept all pre-prepares in the NEW-VIEW for view 1',
     );
   });
 
@@ -648,7 +648,7 @@ describe('view changes', () => {
     await diverges(
       'ViewChange',
       multicast('n2', viewChange('n2', 1, 2, [claim(3, 0)]), []),
-      'no ViewChange, because no step has sent one',
+      'no ViewChange, because none of its steps produced that message',
     );
     // After a restart, a replica sends a VIEW-CHANGE with what it recovered.
     await steps([
@@ -712,7 +712,7 @@ describe('new views', () => {
       'only a valid NEW-VIEW; it has 2 VIEW-CHANGEs and needs 3',
     );
     const other = [changes[0], changes[1], viewChange('n4', 1, 2)] as object[];
-    await diverges('NewView', tells(newView(1, other, THIRD)), 'it did not receive this one of n4');
+    await diverges('NewView', tells(newView(1, other, THIRD)), 'it did not receive the VIEW-CHANGE listed for n4');
     const own = [viewChange('n2', 1, 2), changes[1], changes[2]] as object[];
     await diverges('NewView', tells(newView(1, own, THIRD)), 'with the VIEW-CHANGE that n2 itself made');
     await diverges(
@@ -747,7 +747,7 @@ describe('new views', () => {
     await diverges(
       'NewView',
       [turns('n4'), ...left, ...asked, ...same, ...begins, ...unknown],
-      'it did not receive this one of n4',
+      'it did not receive the VIEW-CHANGE listed for n4',
     );
   });
 
@@ -969,7 +969,11 @@ describe('Recover', () => {
 describe('repeated and relayed messages', () => {
   it('SendAgain: a replica repeats a vote only after a STATUS of its receiver', async () => {
     for (const vote of [prepare('n2', 0, 3), commit('n2', 0, 3)]) {
-      await diverges('SendAgain', [send('n2', 'n3', vote)], 'nothing, because it had already sent this to n3');
+      await diverges(
+        'SendAgain',
+        [send('n2', 'n3', vote)],
+        'not to repeat this message, because it had already sent the message to n3',
+      );
       await steps([receive('n2', 'n3', status('n3')), send('n2', 'n3', vote)]);
       await diverges('SendAgain', [receive('n2', 'n3', status('n3')), send('n2', 'n3', vote), send('n2', 'n3', vote)]);
     }

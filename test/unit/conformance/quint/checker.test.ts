@@ -268,7 +268,7 @@ describe('a mistake', () => {
         { ...decide, order: 2 },
         { ...decide, order: 1 },
       ]),
-    ).toThrow('"order" falls from 2 to 1');
+    ).toThrow('"order" decreases from 2 to 1');
   });
 
   it.each([
@@ -345,7 +345,7 @@ action vote(who) = last' = who\naction step = { nondet n = oneOf(Set("a", "b"))\
   it('of init must agree among the files', () => {
     const files = ['a', 'b'].map((first) => [{ action: 'init', picks: { first } }, { action: 'step' }]);
     expect(() => checkFiles(who(), files)).toThrow(
-      'log2, line 1: the pick first of init differs from that in log1, line 1',
+      'log2, line 1: the pick first of init differs from the value in log1, line 1',
     );
   });
 });

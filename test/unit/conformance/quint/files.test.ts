@@ -85,6 +85,8 @@ describe('traces that Quint has made', () => {
     const notes: string[] = [];
     const picks = { self: { tag: 'Some', value: 'nobody' } };
     expect(verdictOf(states.with(1, { ...states[1], 'mbt::nondetPicks': picks }), notes)).toBe('valid');
-    expect(notes).toEqual(['the recorded picks do not lead to 1 state, but other picks do (first: itf, state 1)']);
+    expect(notes).toEqual([
+      '1 state in the trace can be reached only with "picks" that differ from the recorded values (first: itf, state 1)',
+    ]);
   });
 });

@@ -29,6 +29,6 @@ describe('voters', () => {
     expect(joint.tally('votes', having(['n1', 'n2']))).toBe(
       '2 of the 2 votes that it needs from n1, n2, n3, and 0 of the 1 that it needs from n3',
     );
-    expect(joint.describe()).toBe('the voters n1, n2, n3, on the way to the voter n3, and the learner n4');
+    expect(joint.describe()).toBe('the voters n1, n2, n3, changing to the voter n3, and the learner n4');
   });
 });

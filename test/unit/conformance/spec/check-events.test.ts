@@ -42,7 +42,7 @@ describe('checkEvents', () => {
   it.each([
     [{ laps: undefined }, 'the event lacks the parameter laps'],
     [{ laps: '1' }, 'laps is "1", but the specification expects a number'],
-    [{ laps: 'a' }, 'If it is a node, list laps in nodeFields'],
+    [{ laps: 'a' }, 'If the value names a node, list laps in nodeFields'],
     [{ to: 1 }, 'to is 1, but the nodes are a, b'],
     [{ state: { hold: false } }, 'state has hold, but the variables are holds, laps, gaveTo'],
     [{ state: { laps: '1' } }, 'laps is "1", but the specification expects a number'],

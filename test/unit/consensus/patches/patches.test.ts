@@ -22,8 +22,8 @@ describe('a patch', () => {
   });
 
   it.each([
-    ['--- f\n@@\n-x', 'f has these lines 0 times, not once:\nx'],
-    ['--- f\n@@\n-a', 'f has these lines 2 times'],
+    ['--- f\n@@\n-x', 'f must contain these lines exactly once, but has them 0 times:\nx'],
+    ['--- f\n@@\n-a', 'f must contain these lines exactly once, but has them 2 times'],
     ['--- f\n-b', 'malformed at this line: -b'],
     ['--- f\n@@\nb', 'malformed at this line: b'],
   ])('%j is refused', (patch, message) => {

@@ -57,7 +57,7 @@ export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog):
     report(sighting, {
       rule: PARTIAL_RULES.logMatching,
       evidence: [
-        `${maker.leader} created the entries of term ${maker.term}. Its entry at index ${other.index} was of term ${term}.`,
+        `${maker.leader} created the entries of term ${maker.term}. In its log, the entry at index ${other.index} had term ${term}.`,
       ],
       allowed: `to have the same log as ${maker.leader} up to index ${entry.index}, because its entry at that index is from term ${maker.term}`,
       did: `led term ${leader.term} with a log that has ${[...new Set([other, entry])].map(inWords).join(' and ')}`,
@@ -115,7 +115,7 @@ function lacks(
     `${earlier.leader} led term ${earlier.term}, and its commit index covered ${inWords(entry)} (line ${line}).`,
     isShort
       ? `${later.leader} asked for votes in term ${later.term} with a log that ends at ${inWords(start.last)} (line ${start.line}), and led that term (line ${later.line}).`
-      : `According to its messages as leader of term ${later.term} (from line ${later.line} on), the entry of ${later.leader} at index ${entry.index} is of term ${rangeInWords(terms)}.`,
+      : `${later.leader} led term ${later.term} (from line ${later.line} on). Its messages show that its entry at index ${entry.index} has term ${rangeInWords(terms)}.`,
   ];
   return { entry: inWords(entry), evidence };
 }

@@ -98,7 +98,7 @@ function accepts(
     report(sighting, {
       rule,
       evidence: [`The messages that had reached ${node.id} in term ${term} end at index ${most}.`],
-      allowed: `to acknowledge entries only up to index ${most}, because later ones may differ from those of ${peer}`,
+      allowed: `to acknowledge entries only up to index ${most}, because its later entries may differ from the log of ${peer}`,
       did: `acknowledged its log up to index ${index} to ${peer}`,
     });
     return;
@@ -132,7 +132,7 @@ function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppe
     did:
       other === undefined
         ? `acknowledged the log of ${peer} in term ${term}, although it cannot have ${inWords(lacked)}`
-        : `accepted the entries of ${peer} after ${inWords(lacked)}, although its own entry there is of another term`,
+        : `accepted entries from ${peer} after ${inWords(lacked)}, although its own entry at that index has a different term`,
   });
 }
 
@@ -161,7 +161,7 @@ function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Reque
       describeHolding(node, held),
       `After that, it got the request (line ${line}). So the node either compared the entries wrongly or lost them, for example by truncating its log for an older request.`,
     ],
-    allowed: `to keep the entries that it has acknowledged, and to accept those after ${inWords(previous)}`,
-    did: `rejected the entries after ${inWords(previous)}, which it had acknowledged`,
+    allowed: `to keep the entries that it has acknowledged, and to accept new entries after ${inWords(previous)}`,
+    did: `rejected the entries after ${inWords(previous)}, although it had acknowledged that index`,
   });
 }

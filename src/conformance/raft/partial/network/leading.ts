@@ -80,8 +80,8 @@ function reportsEcho(
       `Before that, a message from the leader of term ${later} had reached ${node.id}.`,
       ...(finding.evidence ?? []),
     ],
-    allowed: `to send, in messages of term ${leader.term}, only the log and commit index that it had as leader of that term`,
-    did: `${finding.did}, after the leader of term ${later} had reached it`,
+    allowed: `to use term ${leader.term} only to send the entries and commit index that it had while leading that term`,
+    did: `${finding.did}, after hearing from the leader of term ${later}`,
   });
   return true;
 }
@@ -136,7 +136,7 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
     };
     if (log === undefined || (asked && point.term === leader.term && point.index <= elected.last.index)) {
       leader.isVoid = true;
-      const shown = `According to its earlier messages of term ${leader.term}, its entry at index ${point.index} is of term ${rangeInWords(own)}.`;
+      const shown = `According to its earlier messages of term ${leader.term}, its entry at index ${point.index} has term ${rangeInWords(own)}.`;
       const isReplaced = log !== undefined || own.from === own.to;
       const finding = {
         rule: isReplaced ? LEADER_APPEND_ONLY : PARTIAL_RULES.appendEntries,
@@ -152,7 +152,7 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
     if (point.index <= elected.last.index && includes(log.termAt(elected.last.index, leader.term), elected.last.term))
       continue;
     leader.elected = undefined;
-    const allowed = 'to ask for votes with the last entry of its log, and to append only entries of its own term';
+    const allowed = 'to report its last log entry in vote requests, and to append only entries of its own term';
     const finding = { rule: PARTIAL_RULES.requestVote, evidence: [asked], allowed, did };
     if (reportsEcho(sighting, leader, finding, hasIt)) return false;
     report(sighting, finding);
@@ -211,8 +211,8 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
         evidence: [
           `No earlier leader can have committed index ${index}.`,
           isOld
-            ? `A majority had acknowledged entries up to index ${onMajority(context, leader)}, but none of term ${leader.term}.`
-            : `Acknowledgements of index ${index} in term ${leader.term} had reached ${node.id} from ${enumerated(holders) || 'nobody'}.`,
+            ? `A majority had acknowledged entries up to index ${onMajority(context, leader)}, but no entry from term ${leader.term}.`
+            : `In term ${leader.term}, ${node.id} had received acknowledgements for index ${index} from ${enumerated(holders) || 'nobody'}.`,
         ],
         allowed: isOld
           ? `to commit by counting replicas only if the entry is from its own term ${leader.term} (Figure 8)`

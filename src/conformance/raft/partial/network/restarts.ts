@@ -45,7 +45,11 @@ export function recovers(context: NetworkContext, node: WatchedNode, event: Reco
     report(`term ${promised.term}`, `started in term ${term}`, evidence);
   } else if (hasVoted && votedFor !== undefined && votedFor !== vote.candidate) {
     const evidence = `${node.id} voted for ${vote.candidate} in term ${term} (line ${vote.line}).`;
-    report(`the vote for ${vote.candidate}`, `started in term ${term} without that vote`, evidence);
+    report(
+      `the vote for ${vote.candidate}`,
+      `started in term ${term} without its vote for ${vote.candidate}`,
+      evidence,
+    );
   } else if (lost !== undefined) {
     const evidence = `${describeHolding(node, lost)} No leader has sent it a conflicting entry since.`;
     report(`the log up to ${inWords(lost.entry)}`, `started with a log that ends at index ${lastIndex}`, evidence);

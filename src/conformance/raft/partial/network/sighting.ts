@@ -61,9 +61,9 @@ export function isCurrent(sighting: Sighting, receipt: Receipt | undefined, term
   if (term > message.term) {
     report(sighting, {
       rule,
-      evidence: [`The request was of term ${message.term} (line ${line}).`],
-      allowed: 'to reject a request of an earlier term than its own',
-      did: `was in term ${term}, and ${did} on a request of term ${message.term}`,
+      evidence: [`The request had term ${message.term} (line ${line}).`],
+      allowed: 'to reject a request from an earlier term',
+      did: `was in term ${term}, and ${did} in response to a request from term ${message.term}`,
     });
   } else if (shown.term > term) {
     report(sighting, {
@@ -72,7 +72,7 @@ export function isCurrent(sighting: Sighting, receipt: Receipt | undefined, term
         `${sighting.node.id} sent a message of term ${shown.term} (line ${shown.line}).`,
         `After that, it got a request of term ${message.term} (line ${line}).`,
       ],
-      allowed: `to stay in term ${shown.term} or a later one, and to reject the request`,
+      allowed: `to stay in term ${shown.term} or later, and to reject the request`,
       did: `${did} in term ${term}, after it had been in term ${shown.term}`,
     });
   } else return true;

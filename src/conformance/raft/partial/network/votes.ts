@@ -42,8 +42,8 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
     report(sighting, {
       rule: PARTIAL_RULES.requestVote,
       evidence: [describeHolding(node, lost), 'No leader has sent it a conflicting entry since.'],
-      allowed: `to keep its log up to ${inWords(lost.entry)}, and to ask for votes with its last entry`,
-      did: `had lost entries: it asked for votes in term ${term} with a log that ends at ${inWords(last)}, although it had ${inWords(lost.entry)}`,
+      allowed: `to keep its log up to ${inWords(lost.entry)}, and to report its last entry in vote requests`,
+      did: `had lost entries: it asked for votes in term ${term} with a log that ends at ${inWords(last)}, although its log had earlier reached ${inWords(lost.entry)}`,
     });
     node.holdings = [];
   }
@@ -105,7 +105,7 @@ export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestV
     rule: PARTIAL_RULES.handleRequestVote,
     evidence: [describeHolding(node, own), 'No leader has sent it a conflicting entry since.'],
     allowed: `to keep these entries, and not to vote for ${peer}, whose log is less up-to-date`,
-    did: `voted in term ${term} for ${peer}, whose log ends at ${inWords(last)}, although it had ${inWords(own.entry)}`,
+    did: `voted in term ${term} for ${peer}, whose log ends at ${inWords(last)}, although its own log had reached ${inWords(own.entry)}`,
   });
 }
 
@@ -163,7 +163,7 @@ export function wasElected(sighting: Sighting, term: number): void {
   report(sighting, {
     rule,
     evidence: [...campaigned, `${came} in term ${term} had reached ${node.id}.`],
-    allowed: `to lead term ${term} only with ${needed} votes of that term, each from another node`,
+    allowed: `to lead term ${term} only with ${needed} votes from different nodes in that term`,
     did: `led term ${term} with at most ${voters.length + 1} of ${context.nodes.size} votes`,
   });
 }

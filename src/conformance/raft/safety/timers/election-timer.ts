@@ -84,7 +84,7 @@ export class ElectionTimer {
     timing.suspect({ nodes: [id], fromUs, toUs: dueUs }, () => ({
       rule: 'TimelyElection',
       atUs: dueUs,
-      title: `${id} had not campaigned ${formatDuration(longestUs)} after it had ${did}`,
+      title: `${id} still had not campaigned ${formatDuration(longestUs)} after it had ${did}`,
       story: [
         `${showTime(fromUs)}: ${id} ${did}. After that it heard from no leader and granted no vote.`,
         `${showTime(dueUs)}: its longest election timeout, ${formatDuration(longestUs)}, was over, and it had not campaigned (§5.2).`,

@@ -111,7 +111,7 @@ export class Leadership {
       title: `the heartbeat timer of ${id} fired after only ${formatDuration(timeUs - fromUs)}`,
       story: [
         `${showTime(fromUs)}: ${id}, the leader of term ${this.term}, started its heartbeat timer.`,
-        `${showTime(timeUs)}: it sent a message that no other step had caused. Its heartbeats are ${formatDuration(heartbeatUs)} apart.`,
+        `${showTime(timeUs)}: ${id} sent a message that only its heartbeat timer can have triggered. Heartbeats should be ${formatDuration(heartbeatUs)} apart.`,
       ],
     }));
   }
@@ -240,7 +240,7 @@ export class Leadership {
       title: `${id} ${did} the transfer of its leadership after ${formatDuration(toUs - fromUs)}`,
       story: [
         `${showTime(fromUs)}: ${id} began to hand over its leadership of term ${this.term}.`,
-        `${showTime(toUs)}: it ${did} the transfer. It must wait for ${formatDuration(this.timing.electionUs)}, and then take requests again (thesis §3.10).`,
+        `${showTime(toUs)}: it ${did} the transfer. A leader must give a transfer ${formatDuration(this.timing.electionUs)} to finish, and then accept requests again (thesis §3.10).`,
       ],
     }));
   }

@@ -61,7 +61,7 @@ export class RandomTimeouts {
     timing.suspect({ nodes, fromUs, toUs }, () => ({
       rule: 'RandomTimeouts',
       atUs: toUs,
-      title: `${waits.length} election timeouts of ${enumerated(nodes)} in a row were all ${took}`,
+      title: `${waits.length} consecutive election timeouts on ${enumerated(nodes)} were all ${took}`,
       story: [
         `${showTime(fromUs)} to ${showTime(toUs)}: ${enumerated(nodes)} campaigned again ${waits.length} times, each time after ${took}.`,
         `Each campaign must choose a new random timeout from ${formatDuration(timing.electionUs)} to ${formatDuration(2 * timing.electionUs)}, so that votes do not split again and again (§5.2).`,

@@ -102,7 +102,7 @@ export class Voter {
       title: `${id} refused ${from} its ${what}, although it had heard from no leader for ${formatDuration(timeUs - fromUs)}`,
       story: [
         `From ${showTime(fromUs)} on, ${id} heard from no leader.`,
-        `${showTime(timeUs)}: ${from} asked for its ${what} for term ${term}, with a log that is at least as up-to-date, and did not get it. A node may ignore candidates only for ${formatDuration(timing.electionUs)} (thesis §4.2.3).`,
+        `${showTime(timeUs)}: ${from} asked for its ${what} for term ${term}, with a log that is at least as up-to-date, but ${id} did not grant the ${what}. A node may ignore candidates only for ${formatDuration(timing.electionUs)} (thesis §4.2.3).`,
       ],
     }));
   }

@@ -59,7 +59,7 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
     [...heard, campaigns(1), at('b', 'BecomeLeader', { term: 1 })],
   ],
   [
-    'a became leader of term 1 by the votes of a, b, c',
+    'a became leader of term 1 with votes from a, b, c',
     'to become leader of term 1 only with the votes of a majority; it had received votes from b',
     [...election.slice(0, -1), at('a', 'BecomeLeader', { term: 1, voters: ['a', 'b', 'c'] })],
   ],
@@ -131,7 +131,7 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ],
   [
     'b acknowledged its log up to index 1 to a',
-    'to acknowledge entries only up to index 0, the last that a sent',
+    'to acknowledge entries only up to index 0, the last index that a sent',
     [
       ...recordingLog([1], 1),
       state('b', { term: 1, commitIndex: 0 }),

@@ -261,7 +261,7 @@ describe('raftPartial', () => {
     expect(summary).toContain('Not steps of Raft (UpdateTerm): b was in term 3 (event 10 of b).');
     expect(anomalies[0]?.story).toEqual([
       'Before event 10 of b (trace.ndjson, line 21), it was follower in term 1, vote for a, log to index 1, commit index 0.',
-      'According to the specification, b was expected to stay in term 1, because no message showed it term 3.',
+      'According to the specification, b was expected to stay in term 1, because it had received no message with term 3.',
       'What happened: b was in term 3.',
       'UpdateTerm (§5.1): A server that sees a later term enters it, as a follower that has not voted.',
     ]);

@@ -103,7 +103,7 @@ const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ..
   ],
   'a candidate that still has its vote for another': [
     'RequestVote',
-    'b was candidate with a vote for a (trace.ndjson, line 3), which a request for pre-votes would explain',
+    'b was a candidate although it had voted for a (trace.ndjson, line 3), which a request for pre-votes would explain',
     ...[follower({ votedFor: 'a' }), follower({ role: 'candidate', votedFor: 'a' })],
   ],
   'entries that are applied after a gap': [
@@ -134,7 +134,7 @@ const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ..
   ],
   'a term that falls at a recorded restart': [
     'TermMonotonic',
-    'b was in term 2 before a restart, and in term 1 after it (trace.ndjson, line 4)',
+    'b was in term 2 before a restart, and in term 1 after the restart (trace.ndjson, line 4)',
     ...[follower({}), at('b', 'InitState'), follower({ term: 1 })],
   ],
   'a second vote after a recorded restart': [

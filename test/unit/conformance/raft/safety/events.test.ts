@@ -101,7 +101,7 @@ describe('events that are not steps of the cluster', () => {
   it('the verdict on a trace without events or commits is unknown, with the reason', async () => {
     expect((await judge([])).summary).toBe('The trace is empty, so no rule was checked.');
     expect((await judge(PROLOGUE.slice(0, 12))).summary).toMatch(
-      /^No entry was committed in the trace, .* It has 12 trace events/,
+      /^No entry was committed in the trace, .* The trace has 12 trace events/,
     );
   });
 });

@@ -42,7 +42,7 @@ describe('a log', () => {
       'the logs of n1 and n3 both have index 2 of term 1, but the entries differ',
     ]);
     expect(await titles(entry(0, 98), entry(1, 11))).toEqual([
-      'the logs of n1 and n3 both have index 2 of term 1, but the logs differ before it, at index 1',
+      'the logs of n1 and n3 both have index 2 of term 1, but the logs differ earlier, at index 1',
     ]);
   });
 
@@ -60,8 +60,8 @@ describe('a log', () => {
   it('TruncateOnlyOnConflict: the story says what replaced the removed entries', async () => {
     const story = async (...entries: { term: number; digest: number }[]) =>
       (await judge([...PROLOGUE, append('n2', 1, 3, stray), append('n2', 1, 3, ...entries)])).anomalies[0]?.story[1];
-    expect(await story()).toMatch(/^They were replaced by nothing\./);
-    expect(await story(stray)).toMatch(/^They were replaced by an entry of the same term 1\./);
+    expect(await story()).toMatch(/^The removed entries were replaced by nothing\./);
+    expect(await story(stray)).toMatch(/^The removed entries were replaced by an entry of the same term 1\./);
   });
 });
 

@@ -504,7 +504,7 @@ describe('the story of a violation', () => {
     expect(election?.nodes).toEqual(['n2', 'n1']);
     expect(election?.story).toEqual([
       '0.029 s: n2 became leader of term 2.',
-      '0.030 s: n1 became leader of term 2, by the votes of n1, n3.',
+      '0.030 s: n1 became leader of term 2, with votes from n1, n3.',
     ]);
   });
 });

@@ -117,14 +117,14 @@ describe('reads, compared with the rest of the cluster', () => {
     expect(stale?.story).toEqual([
       '0.038 s: n2 committed index 3 of term 2.',
       '0.039 s: a read arrived at n1.',
-      '0.040 s: n1 served it by read-index from the state after index 2, so the read misses later writes (§8).',
+      '0.040 s: n1 served the read by read-index from the state after index 2, so the read misses later writes (§8).',
     ]);
   });
 
   it('the title names both leaders and both terms', async () => {
     const { anomalies } = await judge([...PROLOGUE, ...othersGoOn, serves('n1', 1, 'lease', 2, 1)]);
     const disjoint = anomalies.find(({ kind }) => kind === 'LeaseDisjoint');
-    expect(disjoint?.title).toBe('n1 served a read by its lease of term 1, although n2 already led term 2');
+    expect(disjoint?.title).toBe('n1 served a lease read in term 1, although n2 already led term 2');
     expect(disjoint?.nodes).toEqual(['n1', 'n2']);
   });
 });

@@ -93,12 +93,14 @@ describe('the answers that a node owes', () => {
     );
     const twice = await judgeSteps([...LEGAL, ...rounds(2, 3), wrong, wrong]);
     expect(twice.facts[RULE]).toBe(2);
-    expect(await allowed([accepted(2)])).toBe('to send no such answer, because no request is waiting for one.');
+    expect(await allowed([accepted(2)])).toBe(
+      'to send no response, because it has no unanswered request of that type.',
+    );
   });
 
   it.each<[string, Line, object, Assumed?]>([
     [
-      'to reject what follows index 4, with conflicting term 0 and conflicting index 3, in term 1 and round 1.',
+      'to reject the entries after index 4, with conflicting term 0 and conflicting index 3, in term 1 and round 1.',
       receive('n2', 'n1', entriesAfter(1, 4, 1, [], 1)),
       rejects(1, 4, 0, 2),
     ],

@@ -57,24 +57,24 @@ describe('a message of a trace', () => {
   });
 
   it.each([
-    [asksVote(3, 7, 2), 'RequestVote of term 3 with a log to index 7 of term 2'],
-    [asksVote(3, 7, 2, true), 'pre-vote RequestVote of term 3 with a log to index 7 of term 2'],
-    [answersVote(3, true), 'RequestVoteResponse of term 3 that grants'],
-    [answersVote(3, false, true), 'pre-vote RequestVoteResponse of term 3 that refuses'],
+    [asksVote(3, 7, 2), 'RequestVote of term 3 with a log that ends at index 7 of term 2'],
+    [asksVote(3, 7, 2, true), 'pre-vote RequestVote of term 3 with a log that ends at index 7 of term 2'],
+    [answersVote(3, true), 'RequestVoteResponse of term 3 that grants the vote'],
+    [answersVote(3, false, true), 'pre-vote RequestVoteResponse of term 3 that refuses the vote'],
     [entriesAfter(3, 7, 2, [E1], 6), 'AppendEntries of term 3 with 1 entry after index 7 of term 2, leaderCommit 6'],
-    [accepts(3, 8), 'AppendEntriesResponse of term 3 that accepts up to index 8'],
+    [accepts(3, 8), 'AppendEntriesResponse of term 3 that accepts the entries up to index 8'],
     [
       rejects(3, 7, 2, 5),
-      'AppendEntriesResponse of term 3 that rejects what follows index 7 (round 1; conflict: term 2, index 5)',
+      'AppendEntriesResponse of term 3 that rejects the entries after index 7 (round 1; conflict: term 2, index 5)',
     ],
-    [snapshot(3, 7, 2), 'InstallSnapshot of term 3 to index 7 of term 2, from character 0'],
+    [snapshot(3, 7, 2), 'InstallSnapshot of term 3 with a snapshot up to index 7 of term 2, from character 0'],
     [installed(3, 7), 'InstallSnapshotResponse of term 3 for index 7, installed'],
     [installed(3, 7, 5, false), 'InstallSnapshotResponse of term 3 for index 7, next character 5'],
   ])('is described by its main fields: %#', (message, words) => {
     const event = { kind: 'trace', timeUs: 0, node: 'n1' } as const;
     expect(describeStep({ ...event, name: 'Send', to: 'n2', message })).toBe(`sent n2 ${words}`);
     expect(describeStep({ ...event, name: 'Receive', from: 'n2', message: { ...message, type: 'Gossip' } })).toBe(
-      'received a message of another kind from n2',
+      'received a message that is not part of Raft from n2',
     );
   });
 });

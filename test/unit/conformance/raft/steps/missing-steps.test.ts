@@ -93,7 +93,7 @@ describe('steps that a message demands', () => {
     const at = (LEGAL.length / 1000).toFixed(3);
     expect(story).toMatch(new RegExp(`^Before event ${mine} of n2, at ${at} s, it was follower in term 1`));
     expect(happened).toBe(
-      'What happened: n2 received AppendEntries of term 1 with 1 entry after index 2 of term 1, leaderCommit 1 from n1, and did not put the 1 entry that it lacks at index 3 of its log, but next campaigned in term 2.',
+      'What happened: n2 received AppendEntries of term 1 with 1 entry after index 2 of term 1, leaderCommit 1 from n1, and did not put the 1 entry that it lacks at index 3 of its log. Instead, it campaigned in term 2.',
     );
   });
 

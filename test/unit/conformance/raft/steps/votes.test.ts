@@ -130,7 +130,7 @@ describe('roles', () => {
   };
 
   it.each<[does: string, lines: readonly Line[]]>([
-    ['n3 entered term 2: to stay in term 0, because the last message shows no later one.', [enters('n3', 2)]],
+    ['n3 entered term 2: to stay in term 0, because the last message has no later term.', [enters('n3', 2)]],
     ['n3 entered term 3: to enter term 2.', [receive('n3', 'n1', answersVote(2, false)), enters('n3', 3)]],
     [
       'n2 became a follower of n3 in term 1: to follow n1, which sent the last message.',
@@ -159,15 +159,15 @@ describe('roles', () => {
       [votes('n3', 0, 'n1')],
     ],
     [
-      'n3 became leader of term 0 by the votes of nobody: to stay follower, because only a candidate becomes leader.',
+      'n3 became leader of term 0 with votes from nobody: to stay follower, because only a candidate becomes leader.',
       [become.leader('n3', 0)],
     ],
     [
-      'n2 became leader of term 2 by the votes of n2: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had votes from n2.',
+      'n2 became leader of term 2 with votes from n2: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had votes from n2.',
       [become.candidate('n2', 2), votes('n2', 2, 'n2'), become.leader('n2', 2, 'n2')],
     ],
     [
-      'n2 became leader of term 2 by the votes of n2, n1: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had votes from n2, n3.',
+      'n2 became leader of term 2 with votes from n2, n1: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had votes from n2, n3.',
       [...n2Leads.slice(0, 10), become.leader('n2', 2, 'n2', 'n1')],
     ],
   ])('violations are described with the allowed step: %s', async (does, lines) => {

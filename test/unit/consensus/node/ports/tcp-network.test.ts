@@ -150,7 +150,7 @@ describe('a network over TCP', () => {
     const { ports } = await twoPeers();
     await expect(peer('n1', ports)).rejects.toMatchObject({
       code: 'port-taken',
-      message: `cannot listen on 127.0.0.1:${ports.n1} for peers: another process listens there`,
+      message: `cannot listen on 127.0.0.1:${ports.n1} for peers: another process is using that port`,
     });
   });
 });

@@ -58,7 +58,7 @@ const PAIRS: readonly Pair[] = [
   ...(
     [
       ['term', { term: 0 }, 'n1 started in term 0'],
-      ['vote', { votedFor: null }, 'n1 started in term 1 without that vote'],
+      ['vote', { votedFor: null }, 'n1 started in term 1 without its vote for n0'],
       ['acknowledged entries', { lastIndex: 1 }, 'n1 started with a log that ends at index 1'],
     ] as const
   ).map(
@@ -140,7 +140,8 @@ const PAIRS: readonly Pair[] = [
   {
     what: 'a vote for an older log, although the acknowledgement may be written after the request came',
     rule: 'HandleRequestVoteRequest',
-    title: 'n1 voted in term 2 for n2, whose log ends at index 3 of term 1, although it had index 4 of term 1',
+    title:
+      'n1 voted in term 2 for n2, whose log ends at index 3 of term 1, although its own log had reached index 4 of term 1',
     play(wire, bug) {
       const [entries, request] = [
         wire.replicated().append('n0', 'n1', 1, [3, 1], [1]),
@@ -222,7 +223,7 @@ const PAIRS: readonly Pair[] = [
   {
     what: 'a rejection of acknowledged entries, unless the request may have been handled first',
     rule: 'RejectAppendEntriesRequest',
-    title: 'n1 rejected the entries after index 4 of term 1, which it had acknowledged',
+    title: 'n1 rejected the entries after index 4 of term 1, although it had acknowledged that index',
     play(wire, bug) {
       const first = wire.replicated().append('n0', 'n1', 1, [3, 1], [1]);
       if (bug) wire.answer(first);
@@ -236,7 +237,7 @@ const PAIRS: readonly Pair[] = [
       what: `a candidate that has lost acknowledged entries${durable ? ' in a restart' : ', unless it restarted'}`,
       rule: 'RequestVote',
       title:
-        'n1 had lost entries: it asked for votes in term 2 with a log that ends at index 1 of term 0, although it had index 3 of term 1',
+        'n1 had lost entries: it asked for votes in term 2 with a log that ends at index 1 of term 0, although its log had earlier reached index 3 of term 1',
       context: { durable },
       play(wire, bug) {
         wire.replicated();
@@ -290,7 +291,8 @@ const PAIRS: readonly Pair[] = [
   {
     what: 'entries that are accepted after an entry of another term',
     rule: 'LogMatching',
-    title: 'n0 accepted the entries of n1 after index 4 of term 2, although its own entry there is of another term',
+    title:
+      'n0 accepted entries from n1 after index 4 of term 2, although its own entry at that index has a different term',
     play(wire, bug) {
       wire.replicated().append('n0', 'n2', 1, [3, 1], [1]);
       wire.agree(wire.ask('n1', 'n2', 2, [3, 1]));
