@@ -34,7 +34,7 @@ describe("assay check of another tool's history", () => {
       '60s',
     ]);
     expect(bad.exitCode).toBe(1);
-    expect(bad.stdout).toMatch(/process 1 read .* = 0 .*but 1 had been written and acknowledged/);
+    expect(bad.stdout).toMatch(/process 1 read 0 from the object .*but 1 had been written and acknowledged/);
   });
 
   it('prints all details with --json', async () => {

@@ -34,7 +34,7 @@ class PbftTraceSurvey implements TraceSurvey {
     this.named.add(node);
     this.seen.add(name);
     const problem = pbftStepProblem(event);
-    if (problem !== undefined) this.lack ??= `event ${this.event}, a ${name} of ${node}, is not complete (${problem})`;
+    if (problem !== undefined) this.lack ??= `event ${this.event}, ${name} of ${node}, is not complete (${problem})`;
     else if (name === 'Send' || name === 'Receive') {
       this.named.add(name === 'Send' ? event.to : event.from);
       for (const change of changesIn(event.message)) {

@@ -63,7 +63,7 @@ export function describeStep(event: BuiltInStep): string {
 
 function describeContent(content: unknown): string {
   const message = readMessage(content);
-  return message === undefined ? 'a message that is not part of Raft' : describeMessage(message);
+  return message === undefined ? 'an unrecognized message' : describeMessage(message);
 }
 
 /** Describes a message: "AppendEntries of term 3 with 1 entry after index 7 of term 2, leaderCommit 5". */

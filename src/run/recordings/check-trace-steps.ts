@@ -60,7 +60,7 @@ export async function checkTraceSteps(
       try {
         checker.observe(event);
       } catch (error) {
-        throw unchecked(`${file}, line ${line}, a ${event.name} of ${event.node},`, checker, error);
+        throw unchecked(`${file}, line ${line}, ${event.name} of ${event.node},`, checker, error);
       }
     }
   }, wasSurveyed);

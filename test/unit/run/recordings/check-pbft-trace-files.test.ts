@@ -64,9 +64,9 @@ describe('checkTraceFiles with the specification of PBFT', () => {
     expect(await messageOf([])).toContain('is not a complete trace of pbft: it has no event InitReplica');
     expect(await messageOf(trace.filter(({ name }) => name !== 'Receive'))).toContain('it has no event Receive');
     const bare = trace.map((event) => (event.name === 'Prepared' ? { ...event, by: undefined } : event));
-    expect(await messageOf(bare)).toMatch(/event \d+, a Prepared of n\d, is not complete \(by: /);
+    expect(await messageOf(bare)).toMatch(/event \d+, Prepared of n\d, is not complete \(by: /);
     const other = { ...trace[0], name: 'UpdateTerm', term: 1 };
-    expect(await messageOf([other, ...trace])).toContain('event 1, a UpdateTerm of n1, is not complete (name: ');
+    expect(await messageOf([other, ...trace])).toContain('event 1, UpdateTerm of n1, is not complete (name: ');
     expect(await messageOf(trace, 3)).toContain('the trace mentions 4 nodes (n1, n2, n3, n4), more than --nodes 3');
     const alone = trace.filter(({ node, name }) => node === 'n1' && name !== 'Send' && name !== 'Receive');
     const heard = { ...trace[0], name: 'Receive', from: 'n2', message: { type: 'Other' } };

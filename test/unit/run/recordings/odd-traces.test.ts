@@ -184,7 +184,7 @@ describe('the limits of traces', () => {
   it.for(Object.entries(STARTS))('name the line of a step of %s that lacks its fields', async ([system, { name }]) => {
     await expect(check([at('n1', name as string)], { system, ...FOUR })).rejects.toMatchObject({
       code: 'bad-file',
-      message: expect.stringContaining(`${file}, line 1, a ${name} of n1, could not be checked`),
+      message: expect.stringContaining(`${file}, line 1, ${name} of n1, could not be checked`),
     });
   });
 });

@@ -46,7 +46,16 @@ describe('a violation in a partial trace', () => {
     const hidden = KINDS.filter(([, kind]) => {
       const { verdict, facts, summary } = judgeTrusted(kind(lines));
       const isListed = /^needs ./.test(String(facts[`not checked: ${rule}`])) && !(`checked ${rule}` in facts);
-      return verdict !== 'invalid' && !(isListed && summary.split('Not checked:')[1]?.split(/\W+/).includes(rule));
+      return (
+        verdict !== 'invalid' &&
+        !(
+          isListed &&
+          summary
+            .split(/Not checked:|Checked only in part:/)[1]
+            ?.split(/\W+/)
+            .includes(rule)
+        )
+      );
     });
     expect(hidden.map(([name]) => name)).toEqual([]);
   });

@@ -74,7 +74,7 @@ describe('a message of a trace', () => {
     const event = { kind: 'trace', timeUs: 0, node: 'n1' } as const;
     expect(describeStep({ ...event, name: 'Send', to: 'n2', message })).toBe(`sent n2 ${words}`);
     expect(describeStep({ ...event, name: 'Receive', from: 'n2', message: { ...message, type: 'Gossip' } })).toBe(
-      'received a message that is not part of Raft from n2',
+      'received an unrecognized message from n2',
     );
   });
 });
