@@ -7,4 +7,7 @@ const realDate = Date.now;
 const realTime = performance.now.bind(performance);
 
 Date.now = () => sinceMs + Math.floor((realDate() - sinceMs) / TIMES_SLOWER);
+globalThis.Date = new Proxy(Date, {
+  construct: (Real, given) => new Real(...(given.length > 0 ? given : [Real.now()])),
+});
 performance.now = () => realTime() / TIMES_SLOWER;
