@@ -1,5 +1,5 @@
 import type { RunOptions } from '../store/run-record.js';
-import { withOptions } from '../words/describe-run.js';
+import { faultSources, withOptions } from '../words/describe-run.js';
 
 /** Options that users rarely change. */
 export type RareOptions = Pick<
@@ -16,7 +16,8 @@ export type RareOptions = Pick<
  */
 export function testNameOf(options: RunOptions, usual: Partial<RareOptions>): string {
   const { workload, workloadOptions, nemeses, systemOptions, nodes, timeLimitMs, seed } = options;
-  const faults = nemeses.map((nemesis) => withOptions(nemesis.name, nemesis.options)).join(', ');
+  const named = nemeses.map((nemesis) => withOptions(nemesis.name, nemesis.options));
+  const faults = (named.length > 0 ? named : faultSources(options)).join(', ');
   const own = Object.entries(systemOptions).map(([name, value]) => `${name}=${value}`);
   const rare: Record<keyof RareOptions, string> = {
     recoveryMs: `recovery ${time(options.recoveryMs)}`,
