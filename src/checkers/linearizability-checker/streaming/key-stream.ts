@@ -128,7 +128,8 @@ export class KeyStream<State, Input, Output, Tag> {
     const { recorded, operations } = history;
     if (before === undefined) {
       if (this.isIllegal) return { ...base, verdict: 'illegal', recorded };
-      const reason = 'there were too many possible orders to track, and too many operations to keep for a full search';
+      const reason =
+        'there were too many possible orders to track, and the window of kept operations was too small for a full search';
       return { ...base, verdict: 'unknown', reason };
     }
     const options = { ...this.options, timeoutMs: deadline.leftMs() };
