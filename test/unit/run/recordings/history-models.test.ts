@@ -36,14 +36,14 @@ describe('a history whose model was guessed', () => {
     expect(await judge('fifo-queue', [...QUEUED, ['dequeue', null, 1]])).toMatchObject({
       verdict: 'valid',
       as: 'fifo-queue',
-      summary: expect.not.stringContaining('promised'),
+      summary: expect.not.stringContaining('which guarantee applies'),
     });
   });
 
   it('is valid if it satisfies the model that such tests usually require, and the stronger one is named', async () => {
     const unordered = await judge('fifo-queue', [...QUEUED, ['dequeue', null, 2]]);
     expect(unordered).toMatchObject({ verdict: 'valid', as: 'unordered-queue' });
-    expect(unordered.summary).toContain('It violates the stronger fifo-queue: --model fifo-queue explains why');
+    expect(unordered.summary).toContain('It violates the stronger fifo-queue. To see why, pass --model fifo-queue.');
     const total = await judge('fifo-queue', [
       ...QUEUED,
       ['dequeue', null, 2],
