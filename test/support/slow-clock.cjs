@@ -6,8 +6,11 @@ const sinceMs = Number(process.env.SLOW_CLOCK_SINCE);
 const realDate = Date.now;
 const realTime = performance.now.bind(performance);
 
-Date.now = () => sinceMs + Math.floor((realDate() - sinceMs) / TIMES_SLOWER);
-globalThis.Date = new Proxy(Date, {
+const SlowDate = new Proxy(Date, {
   construct: (Real, given) => new Real(...(given.length > 0 ? given : [Real.now()])),
 });
-performance.now = () => realTime() / TIMES_SLOWER;
+
+// TypeScript would take plain assignments for new declarations of these globals.
+Object.assign(Date, { now: () => sinceMs + Math.floor((realDate() - sinceMs) / TIMES_SLOWER) });
+Object.assign(globalThis, { Date: SlowDate });
+Object.assign(performance, { now: () => realTime() / TIMES_SLOWER });

@@ -115,7 +115,8 @@ describe('JUnit', () => {
     expect(new Set(all).size).toBe(all.length);
     const options = { ...RUN_DEFAULTS, systemOptions: {}, nodes: 3, timeLimitMs: 10_000, seed: 42, nemeses: [] };
     expect(namesWith(options)[0]).toMatch(/^register without faults; 3 nodes, 10 s, seed 42: \S+$/);
-    const schedule = { faults: [{ fromUs: 0, untilUs: 1, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n1'] } }] };
+    const fault = { kind: 'kill', nodes: ['n1'] } as const;
+    const schedule = { faults: [{ fromUs: 0, untilUs: 1, nemesis: 'kill', fault }] };
     expect(namesWith({ ...options, schedule })[0]).toMatch(/^register under a schedule of 1 fault; /);
   });
 
