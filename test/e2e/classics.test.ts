@@ -47,7 +47,7 @@ nightly(describe.skipIf(lacksTools))('the server with classic bugs', () => {
 nightly(describe.skipIf(lacksTools))('a quick certification of that server', () => {
   async function certify(bug: ClassicBug | undefined, folder: string) {
     const flags = ['--bin', await buildServer(bug, folder), '--backend', 'sim', '--seed', '1', '--results', folder];
-    return assay(CLASSICS, ['certify', 'classics', ...flags, '--fail-fast']);
+    return assay(CLASSICS, ['certify', 'classics', ...flags, '--fail-fast', '--verbose']);
   }
 
   it('is valid without a bug, and its certificate can be verified', { timeout: 1_800_000 }, async () => {
