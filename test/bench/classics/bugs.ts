@@ -28,8 +28,9 @@ export const BUGS: readonly ClassicBug[] = [
     directedRun: `--time-limit 12s ${LASTING_DAMAGE} --snapshot-entries 1000 --nemesis ${ISOLATED_LEADER},${BLACKOUT},after=fault,interval=900ms,kill:target=all,after=heal,interval=1500ms,duration=100ms`,
   },
   {
+    // A crashed cluster that serves nobody for two operation timeouts ends the run, before `availability` can judge it.
     name: 'snapshot-unsynced',
-    directedRun: `--time-limit 4s --rate 20 --snapshot-entries 5 --nemesis ${BLACKOUT},after=calm,interval=2s`,
+    directedRun: `--time-limit 4s --rate 20 --operation-timeout 30s --snapshot-entries 5 --nemesis ${BLACKOUT},after=calm,interval=2s`,
     seenBy: 'availability',
   },
   {
@@ -37,9 +38,10 @@ export const BUGS: readonly ClassicBug[] = [
     directedRun: `--time-limit 4s --rate 20 --nemesis ${BLACKOUT},after=calm,interval=2s`,
   },
   {
-    // It shows only if the slow nodes are the followers.
+    // It shows only if the slow nodes are the followers, and if their last sync began before the partition. So the
+    // delay does not divide the 2 s until the partition.
     name: 'early-acknowledgement',
-    directedRun: `--time-limit 4s --rate 60 --concurrency 40 --node-clients 4 --workload register:keys=50 --nemesis disk:kind=slow,target=majority,delay=200ms,interval=1ms,duration=3s,rounds=1,${ISOLATED_LEADER},${BLACKOUT},after=fault,interval=1ms`,
+    directedRun: `--time-limit 4s --rate 60 --concurrency 40 --node-clients 4 --workload register:keys=100 --nemesis disk:kind=slow,target=majority,delay=370ms,interval=1ms,duration=3s,rounds=1,${ISOLATED_LEADER},${BLACKOUT},after=fault,interval=1ms`,
   },
   {
     // A node that stays down gets a snapshot, which repairs it. So the delays give the evidence for a verdict.
@@ -62,8 +64,9 @@ export const BUGS: readonly ClassicBug[] = [
       '--time-limit 4s --rate 40 --concurrency 30 --node-clients 4 --workload register:keys=2,cas=0 --nemesis packet:kind=delay,links=one-node,delay=400ms,interval=500ms',
   },
   {
+    // The load outlasts the election after the kill, which the correct server needs as evidence.
     name: 'snapshot-race',
-    directedRun: `--time-limit 4s ${LASTING_DAMAGE} --snapshot-entries 40 --nemesis stall:at=machine.lastApplied,duration=700ms,interval=1ms,rounds=1,kill:target=all,after=rounds,interval=100ms,duration=100ms`,
+    directedRun: `--time-limit 6s ${LASTING_DAMAGE} --snapshot-entries 40 --nemesis stall:at=machine.lastApplied,duration=700ms,interval=1ms,rounds=1,kill:target=all,after=rounds,interval=100ms,duration=100ms`,
   },
   { name: 'read-race', directedRun: heldAt('machine.apply') },
 ];
