@@ -334,7 +334,7 @@ class EvidenceChecker implements Checker {
     ];
   }
 
-  /** One sentence for each nemesis that could not inject all of its kinds of faults. */
+  /** One warning for each nemesis that could not inject all of its kinds of faults. */
   private untested(): string[] {
     const { leftOut: all = [] } = this.options;
     const byDefault = all.filter(({ isSpared }) => isSpared);
@@ -344,8 +344,11 @@ class EvidenceChecker implements Checker {
     });
     const leftOut = all.filter(({ isSpared }) => !isSpared);
     const unsupported = [...new Set(leftOut.map(({ nemesis }) => nemesis))].map((name) => {
-      const kinds = leftOut.filter(({ nemesis }) => nemesis === name).map(({ kind }) => kind);
-      return `These faults of ${name} are not supported here, so they were not tested: ${enumerated([...new Set(kinds)])}.`;
+      const own = leftOut.filter(({ nemesis }) => nemesis === name);
+      const kinds = new Set(own.map(({ kind }) => kind));
+      const reasons = new Set(own.flatMap(({ reason }) => reason ?? []));
+      const why = reasons.size > 0 ? ` Reason: ${[...reasons].join('; ')}.` : '';
+      return `These faults of ${name} are not supported here, so they were not tested: ${enumerated([...kinds])}.${why}`;
     });
     return [...unsupported, ...spared];
   }
