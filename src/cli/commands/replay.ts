@@ -108,8 +108,10 @@ async function replayedOften(
   if (flags.backend !== undefined && flags.backend !== options.backend) {
     const { backend, times = TIMES_ELSEWHERE } = flags;
     const simulated = { options, failure: failureToMove(options, failure, backend, catalogue) };
-    const { scheduled, changes } = await withProgress(session, (signal) =>
-      scheduleFor(backend, simulated, { catalogue, signal }),
+    const { scheduled, changes } = await withProgress(
+      session,
+      (signal) => scheduleFor(backend, simulated, { catalogue, signal }),
+      `preparing the run for the backend ${backend}`,
     );
     for (const change of changes) session.note(change);
     await performReplays(scheduled, { failure: simulated.failure, times }, { catalogue, store, session });
@@ -203,8 +205,10 @@ async function cutToRepeat(
   session: Session,
 ): Promise<RunRecord['cutOff']> {
   if (cutOff === undefined || !traitsOf(options.backend, catalogue).replayable) return undefined;
-  const { verdict } = await withProgress(session, (signal) =>
-    performTrial(options, { catalogue, signal, limits: { repeats: cutOff } }),
+  const { verdict } = await withProgress(
+    session,
+    (signal) => performTrial(options, { catalogue, signal, limits: { repeats: cutOff } }),
+    'replaying up to the point where the stored run was cut off',
   );
   return verdict === 'invalid' ? cutOff : undefined;
 }
