@@ -97,7 +97,7 @@ export function hasMetFaults(
 
 /**
  * Checks that the run was a real test. The verdict is `unknown` if too few operations succeeded, if a fault did not take
- * effect, or if the faults should have caused a leader change and none happened. It is never `invalid`.
+ * effect, or if the faults should have caused a leader change and none was seen. It is never `invalid`.
  */
 export function evidence(options: EvidenceOptions): Checker {
   return new EvidenceChecker(options);
@@ -338,17 +338,12 @@ class EvidenceChecker implements Checker {
   private untested(): string[] {
     const { leftOut: all = [] } = this.options;
     const byDefault = all.filter(({ isSpared }) => isSpared);
-    const spared = [...new Set(byDefault.map(({ reason }) => reason))].map((why) => {
-      const kinds = new Set(byDefault.filter(({ reason }) => reason === why).map(({ kind }) => kind));
-      return `Not tested: ${enumerated([...kinds])} (${why}).`;
-    });
+    const spared = byReason(byDefault).map(({ kinds, why }) => `Not tested: ${kinds} (${why}).`);
     const leftOut = all.filter(({ isSpared }) => !isSpared);
     const unsupported = [...new Set(leftOut.map(({ nemesis }) => nemesis))].map((name) => {
       const own = leftOut.filter(({ nemesis }) => nemesis === name);
-      const kinds = new Set(own.map(({ kind }) => kind));
-      const reasons = new Set(own.flatMap(({ reason }) => reason ?? []));
-      const why = reasons.size > 0 ? ` Reason: ${[...reasons].join('; ')}.` : '';
-      return `These faults of ${name} are not supported here, so they were not tested: ${enumerated([...kinds])}.${why}`;
+      const reasons = byReason(own).map(({ kinds, why }) => ` Reason for ${kinds}: ${why}.`);
+      return `These faults of ${name} are not supported here, so they were not tested: ${kindsIn(own)}.${reasons.join('')}`;
     });
     return [...unsupported, ...spared];
   }
@@ -378,4 +373,18 @@ class EvidenceChecker implements Checker {
     if (never.length > 0) facts.neverInjected = never.join(', ');
     return facts;
   }
+}
+
+type LeftOut = NonNullable<EvidenceOptions['leftOut']>;
+
+function kindsIn(faults: LeftOut): string {
+  return enumerated([...new Set(faults.map(({ kind }) => kind))]);
+}
+
+/** Groups the faults by their reason, and removes the full stop with which an adapter's reason may end. */
+function byReason(faults: LeftOut): { kinds: string; why: string }[] {
+  return [...new Set(faults.flatMap(({ reason }) => reason ?? []))].map((why) => ({
+    kinds: kindsIn(faults.filter(({ reason }) => reason === why)),
+    why: why.replace(/\.$/, ''),
+  }));
 }

@@ -70,7 +70,8 @@ restInTurn(it).each([
     expect(Object.keys(record.counts.faults).sort()).toEqual(possible);
     expect(record.verdict).toBe('valid');
     const told = `These faults of ${name} are not supported here, so they were not tested: ${impossible.join(' and ')}.`;
-    expect(record.narrative.join(' ')).toContain(`${told} Reason: ${impossible[0]} is too much for it`);
+    const reasons = impossible.map((kind) => `Reason for ${kind}: ${kind} is too much for it.`);
+    expect(record.narrative.join(' ')).toContain([told, ...reasons].join(' '));
     expect(record.facts.notTested).toContain(`${name} without ${impossible[0]} (${impossible[0]} is too much for it)`);
   },
 );
