@@ -7,7 +7,7 @@ const realDate = Date.now;
 const realTime = performance.now.bind(performance);
 
 const SlowDate = new Proxy(Date, {
-  construct: (Real, given) => new Real(...(given.length > 0 ? given : [Real.now()])),
+  construct: (Real, given, subclass) => Reflect.construct(Real, given.length > 0 ? given : [Real.now()], subclass),
 });
 
 // TypeScript would take plain assignments for new declarations of these globals.
