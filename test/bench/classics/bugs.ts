@@ -38,8 +38,8 @@ export const BUGS: readonly ClassicBug[] = [
     directedRun: `--time-limit 4s --rate 20 --nemesis ${BLACKOUT},after=calm,interval=2s`,
   },
   {
-    // It shows only if the slow nodes are the followers, and if their last sync began before the partition. So the
-    // delay does not divide the 2 s until the partition.
+    // It shows only if the slow nodes are the followers, and if their last sync began before the partition. The
+    // delay is therefore chosen so that the 2 s until the partition are no multiple of it.
     name: 'early-acknowledgement',
     directedRun: `--time-limit 4s --rate 60 --concurrency 40 --node-clients 4 --workload register:keys=100 --nemesis disk:kind=slow,target=majority,delay=370ms,interval=1ms,duration=3s,rounds=1,${ISOLATED_LEADER},${BLACKOUT},after=fault,interval=1ms`,
   },
