@@ -1,36 +1,31 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildSync } from 'esbuild';
 import { FAMILIES } from './porcupine/families.js';
 import type { Measured } from './porcupine/measure.js';
 
-const MODULE = 'github.com/anishathalye/porcupine';
+const MODULE = 'github.com/anishathalye/porcupine v1.3.0';
 
 /** Short, because a Porcupine search that blows up allocates hundreds of megabytes a second. */
 const TIMEOUT_MS = 2000;
 
 /**
  * Checks the same histories with Assay's checker and with Porcupine, each in a fresh process without a warm-up, and prints
- * medians of processor time. Exits with 1 if a verdict is wrong. It needs `go` 1.21 and a Porcupine that has `Model.Hash`.
+ * medians of processor time. Exits with 1 if a verdict is wrong. It needs `go` 1.21, which fetches Porcupine's module.
  *
- * `npm run bench -- porcupine CHECKOUT [ROW-PATTERN] [--seeds N]`
+ * `npm run bench -- porcupine [ROW-PATTERN] [--seeds N]`
  */
 export default async function porcupine(args: readonly string[]): Promise<void> {
   const options = { seeds: { type: 'string', default: '5' } } as const;
   const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options });
-  const [checkout, pattern = ''] = positionals;
-  if (checkout === undefined || !existsSync(join(checkout, 'go.mod'))) {
-    console.error(`usage: npm run bench -- porcupine CHECKOUT\nCHECKOUT is a folder with the source of ${MODULE}.`);
-    process.exitCode = 254;
-    return;
-  }
+  const [pattern = ''] = positionals;
   const folder = mkdtempSync(join(tmpdir(), 'assay-bench-'));
   try {
-    buildPrograms(folder, resolve(checkout));
+    buildPrograms(folder);
     console.log('| history | Assay | Porcupine | ratio | ratio of whole processes |\n| --- | --- | --- | --- | --- |');
     for (const family of FAMILIES)
       if (new RegExp(pattern).test(family.name)) compare(family, Number(values.seeds), folder);
@@ -39,15 +34,12 @@ export default async function porcupine(args: readonly string[]): Promise<void> 
   }
 }
 
-function buildPrograms(folder: string, checkout: string): void {
+function buildPrograms(folder: string): void {
   const source = (name: string) => fileURLToPath(new URL(`./porcupine/${name}`, import.meta.url));
   const outfile = join(folder, 'measure.mjs');
   buildSync({ entryPoints: [source('measure.ts')], outfile, bundle: true, format: 'esm', platform: 'node' });
   copyFileSync(source('measure.go'), join(folder, 'measure.go'));
-  writeFileSync(
-    join(folder, 'go.mod'),
-    `module measure\ngo 1.21\nrequire ${MODULE} v1.0.0\nreplace ${MODULE} => ${JSON.stringify(checkout)}\n`,
-  );
+  writeFileSync(join(folder, 'go.mod'), `module measure\ngo 1.21\nrequire ${MODULE}\n`);
   execFileSync('go', ['build', '-mod=mod', '-o', 'measure'], { cwd: folder, stdio: 'inherit' });
 }
 

@@ -40,7 +40,7 @@ export default defineSystem({
   description: 'eBay/NuRaft under a small store of registers, with its own transport.',
   // Left out, because they give up safety on purpose: custom and self-adjusting quorums, and asynchronous replication.
   options: z.object({
-    bin: binOption('the program in nuraft/, built over a checkout of eBay/NuRaft'),
+    bin: binOption('a build of ../nuraft'),
     electionTimeoutMs: durationMs(250)
       .meta({ unit: 'ms', drawn: false })
       .describe('the lower bound; the upper one is twice, and a heartbeat half as long'),
