@@ -1,78 +1,98 @@
-import { FAILED_CHECK, lastWordsIn, lineBeforeAbort, signalIn, signalOf } from '../core/history/crash-words.js';
-import type { CrashEvent } from '../core/history/events.js';
+import { failedFramesOf, sourceKeyOf } from '../core/history/failed-frames.js';
+import { isRuntimeError } from '../core/history/runtime-errors.js';
 import { kindOfLine } from '../core/history/signs.js';
-import { ownFrameIn } from '../core/history/stack-frames.js';
+import type { Frame } from '../core/history/stack-frames.js';
+import { bareMessageOf, briefPlaceOf, type Crash, conditionIn, firstWords } from './brief-crash-place.js';
 
-/** Every uncaught exception of C++ begins with these words. Only its message, or else its type, tells it from others. */
-const UNCAUGHT_IN_CPP = /^terminate called after throwing an instance of (.*what\(\):)?/;
+/** What the crash says of itself. */
+interface Message {
+  readonly text: string;
+  /**
+   * Whether the name needs a line, because other statements fail with the same words. `if-stable`: only if the line can
+   * be counted from the start of its function.
+   */
+  readonly needsLine: boolean | 'if-stable';
+}
+
+const RUST_HEADING = /^thread '.*? panicked at (\S+:\d+:\d+: ?|')|', \S+:\d+:\d+$/g;
+const RUST_COMPARISON = /^assertion (?:failed: )?`\(?(left \S+ right)\)?`(?: failed)?(?:: (.*))?/;
+const RUST_UNWRAP = /^called `\w+::(\w+)\(\)` on an? `(\w+)` value(?:: (.*))?/;
+
+/** Many of a Rust program's files have these names. */
+const RUST_ROOT = /([^/]+?)(?:-\d+\.\d[^/]*)?\/(?:src\/)?((?:mod|lib)\.rs)$/;
+
+/** Messages that say only that something has failed. */
+const STOCK_WORDS =
+  /^((Assertion\w*|Illegal(State|Argument)Exception|(Runtime)?(Exception|Error)|ERR_ASSERTION|assert(ion)?|check|invariant|fail(ed|ure)|violat(ed|ion)|explicit|panic|internal|entered|unreachable|code|not|yet|implemented|impossible|unexpected|bug)( |$))*$/i;
+
+/** Conditions that one function often asserts several times: `0`, `rv == 0`. */
+const STOCK_CONDITION = /^!?(0|false|r[cv]?|re[st]|result|err|ok|status)( ?[=!>]= ?(0|-1)|\.(is_)?ok\(\))?$/;
+
+const MOST_WORDS = 16;
 
 /**
- * Words with which a program says why it exits. A last line without them may have nothing to do with the exit, and
- * would split one defect into many.
+ * Names a crash by its innermost cause and the innermost function of the program's own code. The name tells it from
+ * other crashes, and stays the same when numbers differ or lines shift. If it cannot do both, it tells crashes apart:
+ * one accepted bug must not hide another.
  */
-const COMPLAINT = /error|fail|fatal|corrupt|cannot|can't|could not|unable|invalid|unexpected/i;
+export function placeOfCrash(crash: Crash): string | undefined {
+  const frames = failedFramesOf(crash);
+  const message = frames[0] && messageAt(frames[0], crash);
+  if (!message) return briefPlaceOf(crash);
+  // After one panic under a lock, every other user of the lock panics.
+  if (/\bPoisonError\b/.test(crash.reason ?? '')) return 'a poisoned lock';
+  const names = frames.map((frame) => nameOf(frame, message, crash));
+  return [[...new Set(names)].sort().join(' and '), message.text].filter(Boolean).join(': ');
+}
 
-/** The condition of a failed `assert` in glibc or musl. Its digits are constants, so it is kept as it is. */
-const CONDITION = /: Assertion [`'‘](.+)['’] failed\.$|^Assertion failed: (.+) \(.+: \w+: \d+\)$/;
-const CONDITION_IN_REDIS = /==> \S+ '(.+)' is not true$/;
+/** The frames whose function and relative line would make the name of the crash more exact or more stable. */
+export function framesToLocate(crash: Crash): Frame[] {
+  return failedFramesOf(crash).filter((frame) => isOnlyFile(frame) || messageAt(frame, crash)?.needsLine);
+}
 
-/** What a runtime puts before a message, and quoted values within it. */
-const NO_MESSAGE =
-  /^(panic|fatal error): (runtime error: )?|^thread '.*? panicked at \S+:\d+:\d+:|^it was killed by |(?<!\w)(["'`]).*?\3/g;
+/** `apply`, `apply+3` for the third line below its first, or `apply:120` for that line of its file. */
+function nameOf(frame: Frame, { needsLine }: Message, { functions }: Crash): string {
+  const located = functions?.[sourceKeyOf(frame)];
+  const file = RUST_ROOT.exec(frame.source?.file ?? '')?.slice(1);
+  const name = isOnlyFile(frame) ? (located?.name ?? file?.join('/') ?? frame.name) : frame.name;
+  if (located && needsLine) return `${name}+${located.linesBelow}`;
+  const hasLine = needsLine === true || (needsLine && isOnlyFile(frame));
+  return hasLine && frame.source ? `${name}:${frame.source.line}` : name;
+}
 
-/** The same for Go's net/http, Java, Redis and JavaScript. They may have addresses, names of threads and dates. */
-const HEADING =
-  /^.*?http2?: panic serving \S+ (runtime error: )?|^Exception in thread ".*?" (\w+\.)*|^.*Guru Meditation: |^it left a rejection unhandled: /;
+function isOnlyFile({ name, source }: Frame): boolean {
+  return `/${source?.file}`.endsWith(`/${name}`);
+}
 
-/** Later words of a message are often those of another error that it wraps. */
-const MESSAGE_WORDS = 5;
-
-export type Crash = Pick<CrashEvent, 'log' | 'reason' | 'exitCode'>;
-
-/**
- * Names a crash in a form that stays the same when its code is edited or its numbers differ, and that tells it from
- * other crashes: the innermost function of the program's own code, with the signal, the failed condition or the first
- * words of the message. Without a stack trace, it is the signal, the crash's reason or the node's last complaint.
- */
-export function placeOfCrash(given: Crash): string | undefined {
-  const crash = given.reason === undefined ? given : { ...given, reason: given.reason.replace(HEADING, '') };
-  const { reason, log } = crash;
-  const signal = signalOf(crash);
-  const complains =
-    signal === 'SIGABRT' && COMPLAINT.test((reason === undefined ? lastWordsIn(log) : lineBeforeAbort(crash)) ?? '');
-  const isOnlySignal = signal !== undefined && !complains && (reason === undefined || signalIn(reason) !== undefined);
-  const frame = reason === undefined && !isOnlySignal ? undefined : ownFrameIn(log);
-  const check = FAILED_CHECK.exec(reason ?? '')?.groups;
-  if (check) {
-    const where = frame?.includes('+0x') === false ? frame : /([\w.-]+)[:(]\d/.exec(reason ?? '')?.[1];
-    return `${where ?? 'CHECK'}: ${check.condition} ${firstWords(check.message ?? '')}`.trim();
+/** Undefined if the report has no source lines, and so has nothing to add to the brief name. */
+function messageAt(frame: Frame, crash: Crash): Message | undefined {
+  const { log, exception } = crash;
+  const cause = exception?.[0] ?? log.findLast((line) => line.startsWith('Caused by: '));
+  const reason = cause?.replace(/^(Caused by: )?(\w+\.)*/, '') ?? crash.reason;
+  if (reason === undefined || (!frame.source && !cause)) return undefined;
+  const ofRust = reason.replace(RUST_HEADING, '');
+  const [, comparison, remark = ''] = RUST_COMPARISON.exec(ofRust) ?? [];
+  if (comparison) return { text: `${comparison} ${firstClause(remark)}`.trim(), needsLine: firstWords(remark) === '' };
+  const [, call, value, error = ''] = RUST_UNWRAP.exec(ofRust) ?? [];
+  if (call) {
+    const kind = /\bkind: (\w+)/.exec(error)?.[1] ?? /^\w*/.exec(error)?.[0] ?? '';
+    return { text: `${call} of ${value} ${firstWords(kind)}`.trim(), needsLine: true };
   }
-  const condition = CONDITION_IN_REDIS.exec(reason ?? '')?.[1];
-  if (frame === undefined && isOnlySignal && lineBeforeAbort(crash) === undefined) return signal;
-  // An offset changes with each build, so it is used only if there are no words.
-  if (frame === undefined || (frame.includes('+0x') && !isOnlySignal)) return condition ?? wordsOf(crash);
-  const message = isOnlySignal ? signal : (condition ?? messageOf(crash));
-  return message === '' ? frame : `${frame}: ${message}`;
+  const condition =
+    conditionIn(reason) ??
+    /^assertion failed: (.+)/.exec(ofRust === reason ? '' : ofRust)?.[1] ??
+    (reason === 'AssertionError' ? /^ {4}assert (.+)/.exec(log[frame.at + 1] ?? '')?.[1] : undefined);
+  if (condition) return { text: condition, needsLine: STOCK_CONDITION.test(condition) };
+  const said = bareMessageOf(ofRust);
+  if (said === undefined) return undefined;
+  if (isRuntimeError(reason)) return { text: firstWords(said), needsLine: 'if-stable' };
+  const text = firstClause(said);
+  return { text, needsLine: STOCK_WORDS.test(text) };
 }
 
-/** The failed condition, or the first words of the message. */
-export function messageOf(crash: Crash): string {
-  const { reason = '' } = crash;
-  const last = lineBeforeAbort(crash) ?? '';
-  const said = (COMPLAINT.test(last) ? last : reason).replace(UNCAUGHT_IN_CPP, '').replace(NO_MESSAGE, '');
-  const [, ofGlibc, ofMusl] = CONDITION.exec(reason) ?? [];
-  return ofGlibc ?? ofMusl ?? firstWords(said);
-}
-
-function firstWords(message: string): string {
-  return kindOfLine(message).split(' ').slice(0, MESSAGE_WORDS).join(' ');
-}
-
-/** The words of the reason, or else those of the node's last complaint. */
-export function wordsOf(crash: Crash): string | undefined {
-  const { log, reason } = crash;
-  if (reason !== undefined)
-    return kindOfLine(lineBeforeAbort(crash) ?? reason.replace(UNCAUGHT_IN_CPP, '')) || undefined;
-  const last = lastWordsIn(log) ?? '';
-  return (COMPLAINT.test(last) && kindOfLine(last)) || undefined;
+/** The first words, and the rest of the clause that they end in. What follows is often data, or a wrapped error. */
+function firstClause(message: string): string {
+  const first = firstWords(message);
+  const clause = kindOfLine(/^(\S+: )?[^:=([{/]*/.exec(message.trim())?.[0] ?? '', MOST_WORDS);
+  return clause.length > first.length ? clause : first;
 }

@@ -1,7 +1,8 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
 import { signalOf } from '../core/history/crash-words.js';
 import { ownFrameIn } from '../core/history/stack-frames.js';
-import { type Crash, messageOf, placeOfCrash, wordsOf } from './crash-place.js';
+import { briefPlaceOf, type Crash, messageOf, wordsOf } from './brief-crash-place.js';
+import { placeOfCrash } from './crash-place.js';
 
 const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[] = [
   { line: /^ {2}File ".*", line \d+, in (\S+)$/, isReversed: true },
@@ -35,6 +36,8 @@ export function formerPlacesOf(crash: Crash): string[] {
   if (/^F\d{8} /.test(crash.log[0] ?? '')) full.push(hasFunction ? `${frame}: SIGABRT` : 'SIGABRT');
   // A frame without a symbol was taken for the last words before an abort.
   if (!hasFunction && /\(unknown\)\nwas killed by SIGABRT$/m.test(crash.log.join('\n'))) full.push('unknown');
+  // The second is its name in a build without debug information.
+  full.push(briefPlaceOf(crash) ?? '', placeOfCrash({ ...crash, functions: {} }) ?? '');
   const place = placeOfCrash(crash) ?? '';
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }

@@ -1,5 +1,6 @@
 import { describeCrash, signalOf } from '../../core/history/crash-words.js';
 import type { Excuse } from '../../core/history/events.js';
+import { failedFramesOf, sourceKeyOf } from '../../core/history/failed-frames.js';
 import { kindOfLine } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -8,7 +9,7 @@ import { findPanics, type Panic, reportedSignal } from './find-panics.js';
 import { plainText } from './log-line.js';
 import { type End, type Incident, type Judgement, judgeCrash, SHUTDOWN_US, type Situation } from './rule.js';
 
-/** The most crashes with the same words that a node's log yields: a server may panic at each request. */
+/** The most crashes with the same words and source line that a node's log yields: a server may panic at each request. */
 const MOST_ALIKE = 10;
 
 /** How many lines before a panic or an end may explain it. */
@@ -99,7 +100,7 @@ export class CrashReports {
       this.judged.add(read.keyOf(panic));
       const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situationAt(timeUs)) };
       if (finding.excuse) return finding;
-      const kind = kindOfLine(panic.reason);
+      const kind = [kindOfLine(panic.reason), ...failedFramesOf(finding.crash).map(sourceKeyOf)].join(' ');
       const times = (this.alike.get(kind) ?? 0) + 1;
       this.alike.set(kind, times);
       return times > MOST_ALIKE ? [] : finding;

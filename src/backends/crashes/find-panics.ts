@@ -1,4 +1,5 @@
 import { lastWordsIn, signalIn } from '../../core/history/crash-words.js';
+import { failedFramesOf } from '../../core/history/failed-frames.js';
 import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
 
 /**
@@ -171,9 +172,11 @@ export function excerpt(lines: readonly string[], panic: Panic | undefined): str
   if (panic.kind === 'exception') return ofException(report);
   const next = panic.kind === 'thread' ? report.findIndex((line, at) => at > 0 && mayBePanic(line)) : -1;
   if (next > 0) report.length = next;
-  const first = report.slice(0, LINES_SHOWN);
+  // Go has a frame's source on the next line, and loggers and deferred functions may fill the first lines.
+  const [failed] = failedFramesOf({ log: report });
+  const first = report.slice(0, Math.max(LINES_SHOWN, failed?.source?.file.endsWith('.go') ? failed.at + 2 : 0));
   if (ownFrameIn(first) !== undefined && signalIn(panic.reason) === undefined) return first;
-  return [...first, ...report.slice(LINES_SHOWN).filter(isFrame).slice(0, LINES_SHOWN)];
+  return [...first, ...report.slice(first.length).filter(isFrame).slice(0, LINES_SHOWN)];
 }
 
 /** Newer releases of Redis and Valkey print the stacks of all threads in any order, and mark the failed one with a star. */

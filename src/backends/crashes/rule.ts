@@ -12,6 +12,7 @@ import {
   tellsOfFailedRequest,
   tellsOfLostConnection,
 } from './last-words.js';
+import { loggedException } from './logged-exception.js';
 
 /** How long a process may take to end, after a failed call or a panic. */
 export const SHUTDOWN_US: Micros = 2_000_000;
@@ -56,7 +57,7 @@ export interface Situation extends DiskTrouble {
   readonly machine?: { readonly wasSignalled?: boolean; readonly outOfMemory?: boolean };
 }
 
-export type Crash = Pick<CrashEvent, 'cause' | 'exitCode' | 'reason' | 'log' | 'hasSurvived'>;
+export type Crash = Pick<CrashEvent, 'cause' | 'exitCode' | 'reason' | 'log' | 'exception' | 'hasSurvived'>;
 
 export interface Judgement {
   readonly crash: Crash;
@@ -109,12 +110,15 @@ export function hasRuntimeError(incident: Incident): boolean {
 
 type Told = Omit<Crash, 'cause'>;
 
-function tell({ end, panic, log }: Incident): Told {
+function tell({ end, panic, log, before }: Incident): Told {
   const lines = excerpt(log, panic);
   const reason = panic?.reason ?? uncaughtInPython(log);
   if (end?.kind === 'crashed')
     return { reason: reason ?? `it ${end.reason}`, log: [...lines, end.reason, ...end.stack] };
+  const givesUp = end && end.code !== 0 && reason === undefined && !signalOf({ exitCode: end.code, log: [] });
+  const exception = givesUp ? loggedException(before.lines) : undefined;
   return {
+    ...(exception && { exception }),
     ...(end ? { exitCode: end.code } : { hasSurvived: true }),
     ...(reason !== undefined && { reason }),
     log: lines,

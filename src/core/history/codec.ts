@@ -68,6 +68,8 @@ const crash = z.object({
   exitCode: z.number().int().optional(),
   reason: z.string().optional(),
   log: z.array(z.string()).readonly(),
+  exception: z.array(z.string()).readonly().optional(),
+  functions: z.record(z.string(), z.object({ name: z.string(), linesBelow: z.number().int() })).optional(),
   hasSurvived: z.literal(true).optional(),
   refused: z.array(z.string()).readonly().optional(),
   sampledStack: z.array(z.string()).readonly().optional(),

@@ -77,7 +77,9 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   const what = `${node} ${WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
   const said = reason === undefined ? what : `${what}: ${reason}`;
   // A server that gives up usually says why, but in no form that tells the line from any other.
-  const last = (cause === 'exit' && reason === undefined ? lastWordsIn(log) : lineBeforeAbort(crash))?.trim();
+  const last = (
+    cause === 'exit' && reason === undefined ? (crash.exception?.[0] ?? lastWordsIn(log)) : lineBeforeAbort(crash)
+  )?.trim();
   if (!last) return said;
   return `${said}, after it had logged "${tellLogLine(last)}"`;
 }

@@ -137,6 +137,13 @@ export interface NodeStatus {
 export const CRASH_CAUSES = ['exit', 'panic', 'crash', 'never-ready', 'killed', 'no-memory', 'no-space'] as const;
 export type CrashCause = (typeof CRASH_CAUSES)[number];
 
+/** The function that a line of source code lies in. */
+export interface SourceFunction {
+  readonly name: string;
+  /** How far the line is below the function's first. Edits outside the function do not change that. */
+  readonly linesBelow: number;
+}
+
 export interface CrashEvent {
   readonly kind: 'crash';
   readonly timeUs: Micros;
@@ -148,6 +155,10 @@ export interface CrashEvent {
   readonly reason?: string;
   /** Lines of the node's log: from the panic on if there was one, otherwise the last lines. */
   readonly log: readonly string[];
+  /** For an exit without a reason: the innermost cause of the exception that it had just logged, and its frames. */
+  readonly exception?: readonly string[];
+  /** What the program's debug information says of the lines that failed, by `FILE:LINE`. */
+  readonly functions?: Readonly<Record<string, SourceFunction>>;
   /** Present if the process lived on after its panic. */
   readonly hasSurvived?: true;
   /** What the simulator had refused this process shortly before, and no process of the node had outlived. */

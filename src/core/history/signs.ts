@@ -31,11 +31,11 @@ export function withoutNoise(signs: readonly string[]): string[] {
 }
 
 /** The first words of the line, without those that have a digit: times, terms, names of nodes, hashes. */
-export function kindOfLine(line: string): string {
+export function kindOfLine(line: string, mostWords: number = MOST_WORDS): string {
   const words = line.slice(0, 300).match(/[\p{L}\d_]+/gu) ?? [];
   return words
     .filter((word) => !/\d/.test(word))
-    .slice(0, MOST_WORDS)
+    .slice(0, mostWords)
     .join(' ');
 }
 

@@ -1,9 +1,12 @@
 /** A function on the stack of a crash. */
-interface Frame {
+export interface Frame {
   /** Without a symbol, it is the file and the offset: `server+0x2a`. */
   readonly name: string;
   /** False in a runtime or a standard library, which fail in the same way for every caller's bug. */
   readonly isOwn: boolean;
+  /** The index of its line in the report. */
+  readonly at: number;
+  readonly source?: { readonly file: string; readonly line: number } | undefined;
 }
 
 /** Functions such as `panic` and `abort`, which only end the process for their caller. */
@@ -35,6 +38,8 @@ interface Form {
   readonly isForeign: (name: string, file: string) => boolean;
   /** Default: the innermost frame comes first. */
   readonly order?: 'innermost-last' | 'handler-first';
+  /** Captures the source file and line. It is tried on the frame's line together with the next. */
+  readonly source?: RegExp;
 }
 
 const isNative = (name: string, file: string) => NATIVE_FILES.test(file) || NATIVE_NAMES.test(name);
@@ -45,24 +50,28 @@ const FORMS: readonly Form[] = [
     line: /^ {2}File "(?<file>.*)", line \d+, in (?<name>\S+)$/,
     isForeign: (_, file) => PYTHON_LIBRARY.test(file),
     order: 'innermost-last',
+    source: /"(.*)", line (\d+)/,
   },
   // Rust's panic names a file, and its backtrace functions.
   {
     line: /^thread '.* panicked at (?:'.*', )?(?<file>(?:.*\/)?(?<name>[^/:]+)):\d+:\d+:?$/,
     isForeign: (_, file) => RUST_LIBRARY.test(file),
+    source: /(\S+):(\d+):\d+:?\n/,
   },
   { line: /^ +\d+: +(?:0x[\da-f]+ - )?(?<name>\S.*?)(?:::h[\da-f]{16})?$/, isForeign: isNative },
   // A failed `assert` in glibc and in musl.
-  { line: /^\S.*:\d+: (?:.* )??(?<name>[\w:]+)(?:\(.*)?: Assertion /, isForeign: isNative },
-  { line: /^Assertion failed: .+ \(.+: (?<name>\w+): \d+\)$/, isForeign: isNative },
+  { line: /^\S.*:\d+: (?:.* )??(?<name>[\w:]+)(?:\(.*)?: Assertion /, isForeign: isNative, source: /(\S+):(\d+): / },
+  { line: /^Assertion failed: .+ \(.+: (?<name>\w+): \d+\)$/, isForeign: isNative, source: /\((\S+): \w+: (\d+)\)\n/ },
   // Go, then Java and JavaScript.
   {
     line: /^(?<file>(?:[\w.~%-]+\/)*(?<name>[\w%-]+\.\S+?))\([^()]*\)$/,
     isForeign: (_, path) => GO_LIBRARY.test(path),
+    source: /\n\s+(.+\.go):(\d+)/,
   },
   {
     line: /^\s+at (?:async |new )?(?:[\w.@-]*\/+)?(?<name>[\w$.<>]+) ?\((?<file>.*)/,
     isForeign: (name, file) => JAVA_LIBRARY.test(name) || /^(node:|<anonymous>)/.test(file),
+    source: /^.*\((.+?):(\d+)(?::\d+)?\)/,
   },
   // What programs print from a handler: as gdb and the sanitizers do, with `backtrace_symbols`, and with glog.
   {
@@ -91,28 +100,33 @@ export function isFrame(line: string): boolean {
 
 /** The innermost frame of the program's own code in the report of a crash. */
 export function ownFrameIn(report: readonly string[]): string | undefined {
+  return ownFramesIn(report)[0]?.name;
+}
+
+/** All such frames, the innermost first. */
+export function ownFramesIn(report: readonly string[]): Frame[] {
   // Java prints the exception that others wrap last.
-  const causes = report.slice(
-    Math.max(
-      0,
-      report.findLastIndex((line) => line.startsWith('Caused by: ')),
-    ),
-  );
+  const causeAt = report.findLastIndex((line) => line.startsWith('Caused by: '));
+  const causes = causeAt < 0 ? [] : report.map((line, at) => (at < causeAt ? '' : line));
   const wasmAt = report.findLastIndex((line) => WASM_STACK.test(line));
-  const ofWasm = wasmAt < 0 ? [] : report.slice(wasmAt + 1).map((name) => ({ name, isOwn: !isNative(name, '') }));
+  const ofWasm =
+    wasmAt < 0
+      ? []
+      : report.slice(wasmAt + 1).map((name, at) => ({ name, at: wasmAt + 1 + at, isOwn: !isNative(name, '') }));
   return [...FORMS.flatMap((form) => [...framesOf(causes, form), ...framesOf(report, form)]), ...ofWasm]
-    .find(({ name, isOwn }) => isOwn && !MESSENGERS.test(name))
-    ?.name.replace(/\(\*?(\w+)\)/, '$1');
+    .filter(({ name, isOwn }) => isOwn && !MESSENGERS.test(name))
+    .map((frame) => ({ ...frame, name: frame.name.replace(/\(\*?(\w+)\)/, '$1') }));
 }
 
 /** Innermost first. */
-function framesOf(report: readonly string[], { line, isForeign, order }: Form): Frame[] {
-  const frames = report.flatMap((text) => {
+function framesOf(report: readonly string[], { line, isForeign, order, source }: Form): Frame[] {
+  const frames = report.flatMap((text, at) => {
     const groups = text.length <= LONGEST_FRAME && line.exec(text)?.groups;
     if (!groups) return [];
     const file = groups.file ?? '';
     const name = demangled(groups.name?.trim() ?? '') || `${file.replace(/.*\//, '')}+${groups.offset ?? '?'}`;
-    return { name, isOwn: !isForeign(name, file) };
+    const [, path, number] = source?.exec(`${text}\n${report[at + 1]?.slice(0, LONGEST_FRAME) ?? ''}`) ?? [];
+    return { name, at, isOwn: !isForeign(name, file), source: path ? { file: path, line: Number(number) } : undefined };
   });
   if (order === 'innermost-last') return frames.reverse();
   return order === 'handler-first' ? withoutHandler(frames) : frames;

@@ -209,6 +209,15 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how the effect of twins that use TLS is confirmed',
     affects: ({ facts, counts }) => facts.systemCalls !== undefined && 'byzantine' in counts.faults,
   },
+  {
+    revision: 14,
+    what: 'what the record of a crash says of its place',
+    affects: ({ facts, checks }) =>
+      facts.programHash !== undefined &&
+      checks.some(
+        ({ checker, verdict, marked }) => checker === CRASHES && (verdict !== 'valid' || marked !== undefined),
+      ),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -88,7 +88,7 @@ it.each([
   ['main.get: no such key', 2, OF_HANDLER],
   ['SIGSEGV', 139, 'ready'],
   [
-    'a.Log.get: IllegalStateException no vote',
+    'a.Log.get: IndexOutOfBoundsException',
     1,
     'Exception in thread "t-1" java.lang.IllegalStateException: no vote\n\tat a.Node.run(Node.java:1)\n' +
       'Caused by: java.lang.IndexOutOfBoundsException\n\tat java.base/java.util.ArrayList.get(ArrayList.java:4)\n\tat a.Log.get(Log.java:2)',
@@ -145,4 +145,47 @@ it('a failed CHECK without symbols keeps the names by which stored schedules kno
   const log = [`F20250101 00:00:07.033018     2 ${reason}`, '    @     0x5555555553f0  (unknown)'];
   expect(formerPlacesOf({ reason, log: [...log, 'was killed by SIGABRT'] })).toContain('unknown');
   expect(formerPlacesOf({ reason, log, exitCode: 134 })).toContain('SIGABRT');
+});
+
+const rust = (at: string, message: string) => `thread 'raft' (7) panicked at ${at}:9:\n${message}`;
+const go = (message: string, ...frames: string[]) =>
+  `panic: ${message}\ngoroutine 7 [running]:\n${frames.map((name) => `${name}(0x1)\n\t/src/a.go:12 +0x1`).join('\n')}`;
+const java = (error: string, ...frames: string[]) =>
+  `java.lang.${error}\n${frames.map((name) => `\tat ${name}(Log.java:12)`).join('\n')}`;
+const UNCAUGHT = 'Exception in thread "main" ';
+const WRAPPED = `${java('RuntimeException: cannot load', 'a.Main.run')}\nCaused by: ${java('NumberFormatException: For input string: "x"', 'java.lang.Integer.parseInt', 'a.Log.load', ...Array(30).fill('a.Main.run'))}`;
+
+// biome-ignore format: a table
+it.each([
+  ['log.rs:4: left == right', 'log.rs: assertion failed', rust('src/log.rs:4', 'assertion `left == right` failed\n  left: 1\n right: 0')],
+  ['log.rs: left == right terms differ', 'log.rs: assertion failed terms differ', rust('src/log.rs:4', 'assertion `left == right` failed: terms differ')],
+  ['log.rs:4: left == right', 'thread main panicked at assertion failed left right', "thread 'main' panicked at 'assertion failed: `(left == right)`\n  left: `1`,\n right: `0`', src/log.rs:4:9"],
+  ['log.rs: a <= b + 1', 'log.rs: assertion failed a b', rust('src/log.rs:4', 'assertion failed: a <= b + 1')],
+  ['wal/mod.rs:4: unwrap of None', 'mod.rs: called on a value', rust('src/wal/mod.rs:4', 'called `Option::unwrap()` on a `None` value')],
+  ['raft/lib.rs:4: unwrap of Err NotFound', 'lib.rs: called on an value Os', rust('/x/raft-0.7.0/src/lib.rs:4', 'called `Result::unwrap()` on an `Err` value: Os { code: 2, kind: NotFound }')],
+  ['a poisoned lock', 'log.rs: called on an value PoisonError', rust('src/log.rs:4', 'called `Result::unwrap()` on an `Err` value: PoisonError { .. }')],
+  ['append:12: rv == 0', 'append: rv == 0', "node: log.c:12: append: Assertion `rv == 0' failed."],
+  ['main.vote:12: assertion failed', 'util.Assert: assertion failed', go('assertion failed', 'a/util.Assert', 'main.vote')],
+  ['main.vote: no term', 'main.run.func1: no term', go('no term', ...Array(9).fill('main.run.func1'), 'panic', 'main.vote')],
+  ['main.vote: the commit index must not fall', 'main.vote: the commit index must not', go('the commit index must not fall: leader', 'main.vote')],
+  ['a.Log.get:12: AssertionError', 'a.Log.get: AssertionError', UNCAUGHT + java('AssertionError', 'a.Log.get')],
+  ['a.Log.get:12: IllegalStateException', 'b.Preconditions.checkState: IllegalStateException', UNCAUGHT + java('IllegalStateException', 'b.Preconditions.checkState', 'a.Log.get')],
+  ['a.Log.load: NumberFormatException For input string', 'a.Log.load: RuntimeException cannot load', UNCAUGHT + WRAPPED],
+  ['a.Log.load: NumberFormatException For input string', 'ERROR Leaving with code', `ERROR Cannot go on\n${WRAPPED}\nERROR Leaving with code 1`],
+  ['get: i < n', 'get: AssertionError', 'Traceback (most recent call last):\n  File "a.py", line 3, in get\n    assert i < n\nAssertionError'],
+])('a crash is at %s, and matches a stored bug at %s', (place, former, text) => {
+  expect(placeOfCrash(crashOf(text, 1))).toBe(place);
+  expect(formerPlacesOf(crashOf(text, 1))).toContain(former);
+});
+
+it('an exception that was logged as a warning does not name the exit after it', () => {
+  expect(placeOfCrash(crashOf(`WARN Trying again\n${WRAPPED}\nERROR No quorum`, 1))).toBe('ERROR No quorum');
+});
+
+it('an assertion that fails at each request does not hide another of its file', () => {
+  const log = [...Array(30).fill(4), 8]
+    .flatMap((line) => rust(`src/log.rs:${line}`, 'assertion `left == right` failed').split('\n'))
+    .map((text, timeUs) => ({ text, timeUs }));
+  const findings = new CrashReports('n1', { onNote: () => {} }).ofLog(log, () => ({ hasAnswered: true }));
+  expect(findings.map(({ crash }) => placeOfCrash(crash))).toContain('log.rs:8: left == right');
 });
