@@ -18,6 +18,7 @@ import type { Identities } from '../core/ports/keys.js';
 import type { Programs } from '../core/ports/programs.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
 import type { SdkListener } from './assertions/messages.js';
+import type { Build } from './build/build.js';
 import type { Onlooker } from './sim/onlooker.js';
 import type { OnTcpWait } from './sim/streams/stalls.js';
 
@@ -234,6 +235,8 @@ export interface AdapterFile {
   readonly isBuiltIn: boolean;
 }
 
+export type WantedBuild = Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'onProgress'>;
+
 export interface Backend {
   readonly name: string;
   /** Read these with `traitsOf`. Default: the traits of the built-in backend with the same name, otherwise none. */
@@ -253,8 +256,13 @@ export interface Backend {
    * @throws AssayError if these options name a program or a file that the backend cannot use
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
-  /** The fact `programHash` that a run with these options would have. Undefined if the nodes are not guests. */
-  programHash?(options: Pick<ClusterOptions, 'system' | 'systemOptions' | 'onProgress'>): Promise<string | undefined>;
+  /** All the code that a cluster with these options would load now. Empty if Assay's own host runs the nodes. */
+  build?(options: WantedBuild): Promise<Build>;
+  /**
+   * The fact `programHash` that a run with these options would have. Undefined if Assay's own host runs the nodes. Compare
+   * it only with `comparePrograms`.
+   */
+  programHash?(options: WantedBuild): Promise<string | undefined>;
   /**
    * Returns the system that the run should use: a proxy, if the adapter's code must run in another process.
    *

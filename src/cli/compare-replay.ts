@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { enumerated } from '../core/kernel/count.js';
+import { differsAtAll, shortHash } from '../core/kernel/program-hash.js';
 import { archived } from '../guests/archive/host.js';
 import { pc } from '../results/report/terminal-colours.js';
 import type { RunFolder } from '../results/store/results.js';
@@ -30,10 +31,10 @@ export async function compareReplay(
   if (difference) session.print(difference);
 }
 
-/** Whether the program or its options are known to differ. A hash covers neither a script's modules nor a plugin. */
+/** Whether the program or its options are known to differ. A hash does not cover a plugin. */
 export function isChanged(loaded: LoadedReplay, again: RunRecord): boolean {
   const before = loaded.kind === 'run' ? loaded.earlier.facts.programHash : loaded.options.schedule.programHash;
-  return loaded.flags.length > 0 || (before !== undefined && before !== again.facts.programHash);
+  return loaded.flags.length > 0 || differsAtAll(before, again.facts.programHash);
 }
 
 /** Whether a replay that has lost its failure may owe that to this machine: it has the same Linux program, and other events. */
@@ -91,11 +92,10 @@ function whyNotCompared({ id, finished, error }: RunRecord): string {
   return `The seed of ${id} gave different events each time, so this replay does not disprove its verdict. Its folder has the original events. Nodes and clients must take time and randomness only from their context.`;
 }
 
-/** Reports that the hash of the guests' program has changed. Undefined if it has not. */
+/** Reports that the hash of the program has changed. Undefined if it has not. */
 function changeOfProgram(before: string | undefined, { facts: { programHash: now } }: RunRecord): string | undefined {
-  if (!before || !now || before === now) return undefined;
-  const short = (hashes: string) => hashes.replace(/\b([\da-f]{12})[\da-f]+/g, '$1');
-  return `the program has changed (its hash was ${short(before)} and is now ${short(now)})`;
+  if (!before || !now || !differsAtAll(before, now)) return undefined;
+  return `the program has changed (its hash was ${shortHash(before)} and is now ${shortHash(now)})`;
 }
 
 /** Names the corrections after a revision that concern this run. Undefined if there is none. */

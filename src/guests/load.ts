@@ -138,7 +138,7 @@ async function builtForLinux({ file, checkout }: Program): Promise<string> {
 
 function versionOf(path: string): string {
   const stat = statSync(path, { throwIfNoEntry: false });
-  return `${stat?.mtimeMs} ${stat?.size}`;
+  return `${stat?.ctimeMs} ${stat?.size}`;
 }
 
 /** Reads only the beginning, because every run asks, and a server's binary may have hundreds of megabytes. */

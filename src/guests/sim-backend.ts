@@ -1,3 +1,4 @@
+import type { Build } from '../backends/build/build.js';
 import type { Backend } from '../backends/cluster.js';
 import { NeedsContainer } from '../backends/needs-container.js';
 import { abilitiesFor } from '../backends/sim/abilities.js';
@@ -44,8 +45,12 @@ export const simBackend: Backend = simulator({
     }
   },
 
+  async build(options): Promise<Build> {
+    return await (await import('./hosting/build.js')).buildOfGuests(options);
+  },
+
   async programHash(options): Promise<string | undefined> {
-    const wanted = { ...options, nodes: nodeIds(options.system.defaultNodes), upgrades: [] };
+    const wanted = { ...options, nodes: nodeIds(options.system.defaultNodes) };
     return (await (await import('./hosting/populate.js')).loadMachines(wanted)).facts.programHash;
   },
 

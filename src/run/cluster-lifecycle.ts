@@ -1,4 +1,11 @@
-import type { Cluster, ClusterResults, FaultSettings, NodeObservers, SimulatorSettings } from '../backends/cluster.js';
+import type {
+  Cluster,
+  ClusterOptions,
+  ClusterResults,
+  FaultSettings,
+  NodeObservers,
+  SimulatorSettings,
+} from '../backends/cluster.js';
 import { AssayError, invariant } from '../core/kernel/errors.js';
 import { runNodes } from '../core/kernel/ids.js';
 import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
@@ -17,7 +24,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
   run.progress.enter('starting');
   run.environment.onUse?.('starts');
   const timing = options.schedule?.timing;
-  const cluster = await backend.start({
+  const settings: ClusterOptions = {
     system,
     systemOptions,
     nodes: runNodes(options),
@@ -32,7 +39,11 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
     ...simulatorSettings(run),
     ...nodeObservers(run),
     ...clusterResults(run),
-  });
+  };
+  // A simulated cluster has the hash among its own facts.
+  const programHash = traits.virtualTime ? undefined : await backend.programHash?.(settings);
+  if (programHash) run.facts.programHash = programHash;
+  const cluster = await backend.start(settings);
   run.cluster = cluster;
   if (traits.virtualTime && options.usersPlugins) run.plugins.keepTime(cluster.clock);
   run.livenessLog.follow(cluster);

@@ -4,7 +4,8 @@ import { REAL_TIME_TRAITS } from '../../core/contracts/traits.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { unable } from '../ability.js';
-import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
+import { type Build, hashOfBuild } from '../build/build.js';
+import type { Backend, Cluster, ClusterOptions, WantedBuild } from '../cluster.js';
 import { unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
 import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
 import { serverOf } from './server.js';
@@ -65,6 +66,12 @@ export const dockerBackend: Backend = {
     if ('copy' in image) (await import('./containers/image-recipe.js')).requireCopies(system.name, image);
   },
 
+  build,
+
+  async programHash(wanted): Promise<string | undefined> {
+    return nodeTraitsOf(wanted.system).hosted ? undefined : hashOfBuild(await build(wanted), wanted.upgrades);
+  },
+
   async share() {
     return await (await import('./sharing.js')).shareEngine();
   },
@@ -80,3 +87,11 @@ export const dockerBackend: Backend = {
     return await startCluster(engine, options);
   },
 };
+
+async function build(wanted: WantedBuild): Promise<Build> {
+  if (nodeTraitsOf(wanted.system).hosted) return {};
+  const { Engine } = await import('./engine/engine.js');
+  const engine = new Engine();
+  await engine.mustAnswer();
+  return await (await import('./build.js')).buildInDocker(engine, wanted);
+}

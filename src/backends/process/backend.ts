@@ -4,7 +4,8 @@ import type { Abilities, System } from '../../core/contracts/system.js';
 import { PROCESS_TRAITS } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { readText } from '../../core/reading/read-text.js';
-import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
+import { type Build, hashOfBuild } from '../build/build.js';
+import type { Backend, Cluster, ClusterOptions, WantedBuild } from '../cluster.js';
 import { wayToBuild, whyForeign } from '../foreign-program.js';
 import { runsElsewhere, unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
 import { abilitiesFor } from './abilities.js';
@@ -39,6 +40,12 @@ export const processBackend: Backend = {
     node.protocol(systemOptions, readText);
   },
 
+  build,
+
+  async programHash(wanted): Promise<string> {
+    return hashOfBuild(await build(wanted));
+  },
+
   async start(options: ClusterOptions): Promise<Cluster> {
     const node = programOf(options.system);
     const command = commandOf(node.program(options.systemOptions));
@@ -49,6 +56,12 @@ export const processBackend: Backend = {
     });
   },
 };
+
+async function build({ system, systemOptions }: WantedBuild): Promise<Build> {
+  const { buildOfCommands, inheritedVariables } = await import('../build/command-build.js');
+  const { file, args } = commandOf(programOf(system).program(systemOptions));
+  return await buildOfCommands([{ words: [file, ...args], env: inheritedVariables() }]);
+}
 
 /** A program for another machine is tried first, because the kernel may have an emulator for it. */
 function explainForeign(error: unknown, { name, binary }: Command): unknown {

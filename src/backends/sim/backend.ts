@@ -11,6 +11,7 @@ import type { Functions } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
+import type { Build } from '../build/build.js';
 import {
   type Backend,
   type Cluster,
@@ -39,7 +40,7 @@ const BOOT_SPREAD_US = 5000;
 
 /** What the simulator asks about a system whose nodes are other people's programs. `src/guests` answers. */
 export interface GuestSupport
-  extends Required<Pick<Backend, 'abilities' | 'requireStartable' | 'programHash' | 'standIn'>> {
+  extends Required<Pick<Backend, 'abilities' | 'requireStartable' | 'build' | 'programHash' | 'standIn'>> {
   load(options: ClusterOptions): Promise<(surroundings: Surroundings) => Population>;
 }
 
@@ -62,6 +63,10 @@ export function simulator(guests: GuestSupport): Backend {
 
     async requireStartable(system, systemOptions): Promise<void> {
       if (!nodeTraitsOf(system).hosted) await guests.requireStartable(system, systemOptions);
+    },
+
+    async build(options): Promise<Build> {
+      return nodeTraitsOf(options.system).hosted ? {} : await guests.build(options);
     },
 
     async programHash(options): Promise<string | undefined> {

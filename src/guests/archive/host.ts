@@ -64,9 +64,10 @@ export function isAsking(): boolean {
  * @param what names the subject in an error
  * @param details all else that tells this question from others
  * @param find returns JSON. If that is promised, the caller must await the result.
+ * @param otherwise the answer of an archive that lacks one, as those of older versions may
  * @throws AssayError `unsupported` if an archive is open, and the run that it packed did not ask that
  */
-export function askHost<Answer>(what: string, details: unknown, find: () => Answer): Answer {
+export function askHost<Answer>(what: string, details: unknown, find: () => Answer, otherwise?: Answer): Answer {
   const [manifest, onAnswer] = [archived('manifest'), host.observer?.onAnswer];
   if (!manifest && !onAnswer) return find();
   const question = asPacked(JSON.stringify([what, details])).replaceAll(join(packageFolder(), 'dist'), 'assay:');
@@ -81,6 +82,7 @@ export function askHost<Answer>(what: string, details: unknown, find: () => Answ
   }
   answers ??= JSON.parse(readFileSync(manifest, 'utf8')).answers;
   if (answers && key in answers) return answers[key] as Answer;
+  if (otherwise !== undefined) return otherwise;
   throw new AssayError(
     'unsupported',
     `the archive lacks ${asPacked(what)}`,

@@ -1,3 +1,4 @@
+import { hashOfBuild } from '../../backends/build/build.js';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { Population, Surroundings } from '../../backends/sim/population.js';
 import { needsOrder, tiedMachines } from '../../backends/ties/machines.js';
@@ -5,6 +6,8 @@ import { versionsOf } from '../../backends/upgrades.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { GuestServer } from '../../core/contracts/system.js';
+import { askHost } from '../archive/host.js';
+import { buildOfGuests } from './build.js';
 import type { GuestRole, RoleContext } from './guest-role.js';
 import { Guests } from './guests.js';
 import { LineGuests } from './line-guests.js';
@@ -42,6 +45,14 @@ async function loadTies({
 
 /** Loads the programs or images of a cluster's nodes and companions. */
 export async function loadMachines(options: Wanted): Promise<Loaded> {
+  const loaded = await withCompanions(options);
+  const find = async (): Promise<string> => hashOfBuild(await buildOfGuests(options), options.upgrades);
+  const ofCode = await askHost<Promise<string> | null>('the hash of the build', options.upgrades ?? [], find, null);
+  const programHash = [loaded.facts.programHash, ofCode].filter(Boolean).join(', ');
+  return { ...loaded, facts: { ...loaded.facts, programHash } };
+}
+
+async function withCompanions(options: Wanted): Promise<Loaded> {
   const nodes = await loadNodes(options);
   const wanted = companionsOf(options.system, options.systemOptions);
   if (Object.keys(wanted).length === 0) return nodes;

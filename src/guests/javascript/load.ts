@@ -1,10 +1,10 @@
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { packagesImportedBy } from '../../core/modules/specifiers.js';
 import type { GuestProgram } from '../guest.js';
 import { type Limits, TURN_LIMITS } from '../limits.js';
 import type { CodeFile } from './code.js';
 import { ScriptProcess } from './process.js';
 import { readCode } from './read-code.js';
-import { packagesImportedBy } from './specifiers.js';
 
 /** The memory limit applies to the heap and to buffers separately. */
 const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 256 };

@@ -5,10 +5,10 @@ import { dirname, extname, join, relative, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 import enhancedResolve from 'enhanced-resolve';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import { mentionsIn } from '../../core/modules/specifiers.js';
 import { isFolder } from '../../core/reading/files.js';
 import { host } from '../archive/host.js';
 import type { Code, CodeFile, LinkKind } from './code.js';
-import { mentionsIn } from './specifiers.js';
 
 const PACKAGES = `${sep}node_modules${sep}`;
 const TYPESCRIPT = /\.[cm]?ts$/;

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
-import { execa } from 'execa';
+import { readFileSync } from 'node:fs';
+import { hashOfContents } from '../../backends/build/file-hashes.js';
+import { librariesOf } from '../../backends/build/shared-libraries.js';
 import { wayToBuild, whyForeign } from '../../backends/foreign-program.js';
 import { type Command, commandOf } from '../../backends/process/command.js';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { cachedByFiles } from '../../core/modules/disk-cache.js';
 import { askHost, onThisMachine } from '../archive/host.js';
 import type { GuestProgram } from '../guest.js';
 import { sourcesOf } from '../lock-step/sources.js';
@@ -55,8 +55,8 @@ async function examine(program: Program): Promise<Examined> {
   });
   refuseForeign(command);
   const sources = sourcesOf([command.file, ...command.args, ...filesNamedBy(command)]);
-  const libraries = [command.binary, ...(await librariesOf(command.binary))];
-  return { command, sources, hash: hashOf(sources), librariesHash: hashOf(libraries) };
+  const libraries = [command.binary, ...(await librariesOf(command.binary, process.env.LD_LIBRARY_PATH))];
+  return { command, sources, hash: hashOfContents(sources), librariesHash: hashOfContents(libraries) };
 }
 
 function refuseForeign({ name, binary }: Command): void {
@@ -64,28 +64,6 @@ function refuseForeign({ name, binary }: Command): void {
   if (why === undefined) return;
   const wayOut = `${wayToBuild()} Or build it for WASI.`;
   throw new AssayError('unsupported', `the simulator cannot run ${name}, which ${why}`, wayOut);
-}
-
-/** The shared libraries that a binary is linked to. A static program or a script has none. */
-async function librariesOf(binary: string): Promise<string[]> {
-  const { stdout = '' } = await execa('ldd', [binary], { reject: false, cleanup: false });
-  return [...stdout.matchAll(/(\/.+) \(0x/g)].map(([, path]) => path as string);
-}
-
-function hashOf(paths: readonly string[]): string {
-  return cachedByFiles(['hash', paths], paths, () => readHash(paths));
-}
-
-function readHash(paths: readonly string[]): string {
-  const hash = createHash('sha256');
-  const piece = Buffer.allocUnsafeSlow(2 ** 20);
-  for (const path of paths) {
-    const file = openSync(path, 'r');
-    for (let count = readSync(file, piece); count > 0; count = readSync(file, piece))
-      hash.update(piece.subarray(0, count));
-    closeSync(file);
-  }
-  return hash.digest('hex');
 }
 
 /** Describes the CPU, because programs choose code paths by its features. */

@@ -4,12 +4,12 @@ import { packageFolder } from '../../backends/package-files.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
+import { ImportedFiles, MODULE } from '../../core/modules/imported-files.js';
 import { isFile } from '../../core/reading/files.js';
 import { type HostObserver, PARTS, type Use } from '../../guests/archive/host.js';
 import type { Surroundings } from '../../guests/linux/node-launch.js';
 import { isWithin } from '../../guests/linux/project.js';
 import { FileTree } from './file-tree.js';
-import { ImportedFiles, MODULE } from './imported-files.js';
 
 /** Uses by path. */
 type Uses = Map<string, Set<Use>>;

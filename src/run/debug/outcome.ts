@@ -1,5 +1,6 @@
 import type { CrashEvent, RunEvent } from '../../core/history/events.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
+import { differsAtAll } from '../../core/kernel/program-hash.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { planRun } from '../plan/plan-run.js';
@@ -24,6 +25,5 @@ export async function hasOtherProgram(
   if (facts.programHash === undefined) return false;
   const { backend, system, systemOptions } = await planRun(options, catalogue);
   const hash = await backend.programHash?.({ system, systemOptions, onProgress: () => {} });
-  // A run with upgrades has the hashes of all its programs.
-  return hash !== undefined && !facts.programHash.includes(hash);
+  return differsAtAll(facts.programHash, hash);
 }

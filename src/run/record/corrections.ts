@@ -1,6 +1,7 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { hadGuests } from '../../core/kernel/program-hash.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
 interface Correction {
@@ -27,7 +28,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 2,
     what: 'which data survives a power failure',
-    affects: ({ facts, counts }) => facts.programHash !== undefined && 'power' in counts.faults,
+    affects: ({ facts, counts }) => hadGuests(facts.programHash) && 'power' in counts.faults,
   },
   {
     revision: 2,
@@ -60,13 +61,13 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 3,
     what: 'the record of a crash during a removal',
-    affects: ({ facts, counts }) => facts.programHash !== undefined && 'remove-member' in counts.faults,
+    affects: ({ facts, counts }) => hadGuests(facts.programHash) && 'remove-member' in counts.faults,
   },
   {
     revision: 4,
     what: 'how soon a stuck cluster ends a run',
     affects: ({ facts, checks }) =>
-      facts.programHash !== undefined &&
+      hadGuests(facts.programHash) &&
       checks.some(({ checker, verdict }) => verdict === 'invalid' && LIVENESS_CHECKS.includes(checker)),
   },
   {
@@ -91,7 +92,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 4,
     what: 'which lines a program reads first after a pause',
-    affects: ({ facts, counts }) => facts.programHash !== undefined && 'pause' in counts.faults,
+    affects: ({ facts, counts }) => hadGuests(facts.programHash) && 'pause' in counts.faults,
   },
   {
     revision: 4,
@@ -123,7 +124,7 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 6,
     what: 'which exits and panics of a node count as crashes',
     affects: ({ facts, checks }) =>
-      facts.programHash !== undefined &&
+      hadGuests(facts.programHash) &&
       checks.some(({ checker, verdict, facts }) => checker === CRASHES && (verdict !== 'valid' || 'excused' in facts)),
   },
   {
@@ -170,7 +171,7 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 10,
     what: 'which findings a fault keeps from counting as violations, and how a crash is quoted',
     affects: ({ facts, checks }) =>
-      facts.programHash !== undefined &&
+      hadGuests(facts.programHash) &&
       checks.some(
         ({ checker, verdict, facts }) =>
           hasOwnPlaces(checker) && (verdict !== 'valid' || facts.excused || facts.killed),

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { hadGuests } from '../../core/kernel/program-hash.js';
 import { quote } from '../../core/kernel/quote.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -15,9 +16,8 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
   const mayHaveWaited =
     'remove-member' in counts.faults && checks.some((check) => Number(check.facts.failedProbes) > 0);
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
-  const hadGuests = facts.programHash !== undefined;
   return {
-    ...(hadGuests && switched(['pacesFinalReads', ...FRESH_DEFAULTS], false)),
+    ...(hadGuests(facts.programHash) && switched(['pacesFinalReads', ...FRESH_DEFAULTS], false)),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };

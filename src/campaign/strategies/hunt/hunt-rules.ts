@@ -1,6 +1,7 @@
 import { sumOfCommands } from '../../../checkers/test-commands/command-counts.js';
 import { isClosing } from '../../../core/contracts/test-commands.js';
 import { count } from '../../../core/kernel/count.js';
+import { hadGuests } from '../../../core/kernel/program-hash.js';
 import { sumByName } from '../../../core/kernel/sum-by-name.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { Calibration } from '../../../results/store/calibration.js';
@@ -30,7 +31,7 @@ export const HUNT_RULES: Rules = {
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
     // operations succeed, by design.
-    const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
+    const leastValid = state?.timing && !hadGuests(state.programHash) ? 0.3 : 0.5;
     const hasFailed = record.bugs ? hasUnacceptedBug(record.bugs) : record.failures?.length;
     const lack =
       finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record) ?? neverInjected(record)) : undefined;

@@ -1,4 +1,5 @@
 import { AssayError } from '../../../core/kernel/errors.js';
+import { differsAtAll } from '../../../core/kernel/program-hash.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
@@ -37,7 +38,7 @@ export async function planTries(
   const { failure, options, before = [] } = seen;
   const changed = { ...options, systemOptions: { ...options.systemOptions, ...given } };
   const newHash = await hashOf(changed, environment.catalogue);
-  const isSame = (hash: string | undefined) => hash === undefined || seen.programHash?.includes(hash) !== false;
+  const isSame = (hash: string | undefined) => hash !== 'missing' && !differsAtAll(seen.programHash, hash);
   const hasOptions = Object.entries(given).some(([name, value]) => value !== options.systemOptions[name]);
   const oldHash = hasOptions ? await hashOf(options, environment.catalogue).catch(orMissing) : newHash;
   const hasOld = hasOptions && isSame(oldHash);

@@ -1,3 +1,4 @@
+import { differsAtAll } from '../../../../core/kernel/program-hash.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import type { Calibration } from '../../../../results/store/calibration.js';
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
@@ -65,7 +66,7 @@ export function adapt({ state, drawer, options }: Hunt, timing: Calibration | un
 
 /** Records the hash of the guests' program. Returns whether a resumed hunt has tested another one so far. */
 export function noteProgram({ state }: Hunt, programHash: string | undefined): boolean {
-  const hasChanged = state.programHash !== undefined && programHash !== undefined && programHash !== state.programHash;
+  const hasChanged = differsAtAll(state.programHash, programHash);
   if (hasChanged) state.changedAfter = state.lastRun;
   state.programHash = programHash ?? state.programHash;
   return hasChanged;

@@ -1,9 +1,8 @@
 import { posix } from 'node:path';
-import type { LinkKind } from './code.js';
 
 /** The modules that a file may load. False positives do no harm, so comments and strings are searched too. */
 export interface Mentions {
-  readonly specifiers: Readonly<Record<LinkKind, ReadonlySet<string>>>;
+  readonly specifiers: Readonly<Record<'require' | 'import', ReadonlySet<string>>>;
   /** Folders from which the file loads computed names: `./handlers` for `require('./handlers/' + name)`. */
   readonly folders: ReadonlySet<string>;
 }

@@ -1,13 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { orUndefined } from '../../core/kernel/thrown.js';
-import { isFile, isFolder } from '../../core/reading/files.js';
-import { mentionsIn } from '../../guests/javascript/specifiers.js';
-import type { FileTree } from './file-tree.js';
+import { orUndefined } from '../kernel/thrown.js';
+import { isFile, isFolder } from '../reading/files.js';
+import { mentionsIn } from './specifiers.js';
 
 export const MODULE = /\.[cm]?[jt]s$/;
 const ENDINGS = ['', '.ts', '.js', '.json', '/index.ts', '/index.js'];
+
+interface FileTree {
+  /** Returns the path without links. Undefined if it is missing, or is not to be followed. */
+  add(path: string, use: 'read', isOfHarness: true): string | undefined;
+}
 
 /** Adds modules to a tree, with all that they may import. A package is taken whole, with its dependencies. */
 export class ImportedFiles {
