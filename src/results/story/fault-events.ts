@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, type Link, type PowerDamage, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, type Link, stallsThread } from '../../core/ports/faults.js';
 import { lockOf } from '../../core/ports/function-names.js';
 import { describeEntry, shortName } from '../../core/ports/functions.js';
 import { byNumber, sidesOf } from '../words/describe-fault.js';
@@ -18,7 +18,6 @@ import { twinEvents } from './twin-events.js';
  * @param twins those of these faults, which are told in their place
  */
 export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinLife[] = []): StoryEvent[] {
-  const explained = new Set<PowerDamage>();
   const others = faults.flatMap((event) => {
     const { fault, probe, timeUs, beganUs = timeUs } = event;
     if (twins.length > 0 && fault.kind === 'byzantine' && fault.behaviour === 'twin') return probe.hits ?? [];
@@ -28,7 +27,7 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
       if (faults.some(({ id, phase }) => id === event.id && phase === 'heal')) return [];
     }
     const text = textOf(event, faults);
-    const damage = event.phase === 'inject' ? explainDamage(fault, explained) + explainBreaks(fault) : '';
+    const damage = event.phase === 'inject' ? explainBacklog(fault) + explainBreaks(fault) : '';
     const doubt = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
     const breaks = (fault.kind === 'cut' && probe.hits) || [];
     return text === undefined ? [] : [...breaks, { timeUs: beganUs, text: text + damage + doubt }];
@@ -145,21 +144,11 @@ function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: '
   return [`${asked} remove ${who}`, `${asked} add ${who} again${disk}`];
 }
 
-const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
-  reorder: 'unsynced overwrites may survive out of order',
-  sectors: 'unsynced overwrites may survive in some of their sectors',
-  names: 'file creations, renames and removals in an unsynced folder may be undone',
-  'recent-names': 'recent file creations, renames and removals may be undone',
-  appends: 'unsynced appends may be torn anywhere, as POSIX allows',
-  unsynced: 'all unsynced writes are lost',
-  backlog: 'missed messages arrive right after the restart',
-};
-
-/** Explains the kinds of damage of a power failure that no earlier step has explained, and adds them to `explained`. */
-function explainDamage(fault: Fault, explained: Set<PowerDamage>): string {
-  const news = fault.kind === 'power' ? (fault.damage ?? []).filter((each) => !explained.has(each)) : [];
-  for (const each of news) explained.add(each);
-  return news.length === 0 ? '' : ` (${news.map((each) => DAMAGE_WORDS[each]).join('; ')})`;
+/** The other kinds of damage say only what a disk may lose. What it did lose is a step of its own. */
+function explainBacklog(fault: Fault): string {
+  return fault.kind === 'power' && fault.damage?.includes('backlog')
+    ? ' (missed messages arrive right after the restart)'
+    : '';
 }
 
 function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): Words {

@@ -92,7 +92,7 @@ it('a fault that ended between the operations of an anomaly is not in force, and
   );
 });
 
-it('a story explains each kind of damage once, and which file systems could do it', () => {
+it('a story names only what a disk did lose, and says once which file systems could lose it', () => {
   const failure = (id: number, damage: PowerDamage[]): FaultEvent => ({
     ...fault('inject', 'power', 'n1', id),
     id,
@@ -100,7 +100,7 @@ it('a story explains each kind of damage once, and which file systems could do i
   });
   const failures = [failure(1, ['unsynced']), failure(2, ['unsynced']), failure(3, ['unsynced', 'backlog'])];
   expect(faultEvents(failures).map(({ text }) => text)).toEqual([
-    'n1 loses power (all unsynced writes are lost)',
+    'n1 loses power',
     'n1 loses power',
     'n1 loses power (missed messages arrive right after the restart)',
   ]);
