@@ -3,6 +3,7 @@ import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Sighting } from '../results/store/sightings.js';
 import { lacksExample } from '../results/verdict/caveats.js';
+import { doubtOf } from '../results/verdict/doubt.js';
 import {
   causeAndHarm,
   type Failure,
@@ -15,6 +16,7 @@ import { inTime, leadOf } from '../results/verdict/findings.js';
 import { setAside, WAKE_US } from '../results/verdict/known-findings.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
+import { mayBeBug } from '../results/verdict/unknowns.js';
 import { occurrencesIn } from './bugs/occurrences.js';
 import type { RunRequest } from './run-request.js';
 
@@ -58,6 +60,7 @@ export function readingOf(record: RunRecord, request: RunRequest, isInterrupted:
     !samples?.stored.includes(key);
   const isWanted = (): boolean => {
     if (keeps === 'never' || keeps === 'always') return keeps === 'always';
+    if (mayBeBug(doubtOf(record))) return true;
     if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !isInterrupted);
     return occurrences.some(isSample) || all.some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };

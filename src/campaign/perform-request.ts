@@ -4,6 +4,7 @@ import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { episodesIn, type RunRecord } from '../results/store/run-record.js';
 import { caveatsOfRun } from '../results/verdict/caveats.js';
+import { doubtOf } from '../results/verdict/doubt.js';
 import { findingsOf, leadOf } from '../results/verdict/findings.js';
 import { setAside } from '../results/verdict/known-findings.js';
 import { neverTakenIn } from '../results/verdict/never-taken.js';
@@ -216,7 +217,9 @@ function summaryOf(
     checker: run.failure?.checker,
     summary: run.headline,
   } as const;
-  return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt };
+  // The load excuses no check of safety.
+  const own = doubtOf({ ...record, verdict: 'unknown' });
+  return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt: own?.isSafety ? own : doubt };
 }
 
 function violationOf(record: RunRecord, failures: Violation['failures']): Violation {

@@ -16,7 +16,7 @@ export interface RunRequest {
    * Which runs are stored in a folder. Storing is selective because writing a report takes longer than a short run.
    *
    * `failed` stores the run if it finds a violation or the harness fails. `unless` stores it if it finds a failure that
-   * is not in the list.
+   * is not in the list. Both also store an unknown run that may show a bug.
    *
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */

@@ -313,7 +313,13 @@ class StatusChecker implements StatusJudge {
     }
     const { caveat, summary } = this.whatHeld();
     if (this.logs.oddFall)
-      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: [summary, ...notes].join(' ') };
+      return {
+        ...base,
+        verdict: 'valid',
+        caveat: 'not-judged',
+        isPartial: true,
+        summary: [summary, ...notes].join(' '),
+      };
     if (caveat && this.digests.hasCompared) {
       const rest = summary.replace('Not checked: the nodes', 'They');
       return {

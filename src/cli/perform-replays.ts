@@ -10,7 +10,7 @@ import type { ResultsStore } from '../results/store/results.js';
 import type { RunOptions } from '../results/store/run-record.js';
 import { type Failure, nameOf } from '../results/verdict/failure.js';
 import { describeComeback } from '../results/verdict/findings.js';
-import { worstFirst } from '../results/verdict/run-verdict.js';
+import { decidingRun } from '../results/verdict/judge.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import { Headroom, mostWaitingRuns } from '../run/machine/headroom.js';
 import { planRun } from '../run/plan/plan-run.js';
@@ -60,7 +60,7 @@ export async function performReplays(
     });
   });
   const records = played.flatMap(({ record }) => record ?? []);
-  const shown = played.find(({ outcome }) => outcome === 'failed')?.record ?? worstFirst(records)[0];
+  const shown = played.find(({ outcome }) => outcome === 'failed')?.record ?? decidingRun(records);
   if (shown === undefined) throw new AssayError('harness', 'no replay could start');
   for (const { id, verdict } of records) if (verdict === 'valid' && id !== shown.id) deleteResult(store, id);
   printRun(shown, store.open(shown.id), session);

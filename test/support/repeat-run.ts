@@ -1,6 +1,7 @@
 import { traitsByName } from '../../src/core/contracts/traits.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
-import { doubtOf, mayRepeat } from '../../src/results/verdict/doubt.js';
+import { doubtOf } from '../../src/results/verdict/doubt.js';
+import { mayRepeat } from '../../src/results/verdict/unknowns.js';
 
 const MOST_RUNS = 4;
 

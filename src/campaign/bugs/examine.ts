@@ -6,8 +6,9 @@ import { type ScheduledRun, scheduleText } from '../../results/store/schedule-fi
 import { type Failure, failureIn, findingOf, sameFailure } from '../../results/verdict/failure.js';
 import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
 import { withSteps } from '../changed/decisive-moment.js';
+import type { TaskSettings } from '../ledgers/shrink-queue.js';
 import { attempt, readFailingRun } from '../shrink/attempt.js';
-import { type ShrinkSettings, shrinkFailure } from '../shrink/shrink-failure.js';
+import { shrinkFailure } from '../shrink/shrink-failure.js';
 import { isShort } from '../shrink/size.js';
 import { untilViolation } from '../strategies/prove-fix/tried-failures.js';
 import { BugTries, type TrySettings } from './bug-tries.js';
@@ -20,9 +21,7 @@ const SHRINKING = 0.55;
 /** With more faults, shrinking has given up. Each further try would be costly, and say little. */
 const MOST_FAULTS = 10;
 
-export interface ExaminingSettings
-  extends TrySettings,
-    Pick<ShrinkSettings, 'store' | 'threads' | 'headroom' | 'onProgress'> {
+export interface ExaminingSettings extends TrySettings, TaskSettings {
   readonly record: CampaignRecord;
   /** Called with each run that is stored on the way. */
   readonly onStored: (runId: string) => void;
@@ -36,9 +35,12 @@ export interface Examined {
 }
 
 /** Shrinks the run of an occurrence, and finds which faults its violation needs. Without time, the schedule stays long. */
-export async function examine(occurrence: Occurrence, runId: string, settings: ExaminingSettings): Promise<Examined> {
+export async function examine(
+  occurrence: Occurrence,
+  found: RunRecord,
+  settings: ExaminingSettings,
+): Promise<Examined> {
   const { store, leftMs, signal } = settings;
-  const found = await store.open(runId).readRecord();
   const shrunk = leftMs() > 0 && !signal.aborted ? await shrink(found, occurrence, settings) : found;
   const { schedule } = shrunk.options;
   if (!schedule?.shows || shrunk === found) return await unshrunk(shrunk, occurrence, settings);
@@ -62,15 +64,13 @@ async function shrink(
   { failure, fromUs }: Occurrence,
   settings: ExaminingSettings,
 ): Promise<RunRecord> {
-  const { store, leftMs, record, onStored } = settings;
+  const { store, leftMs, onStored } = settings;
   const keptMs = Number.isFinite(leftMs()) ? (1 - SHRINKING) * leftMs() : 0;
   const { story, smallest } = await shrinkFailure(found, failure, {
     ...settings,
     leftMs: () => leftMs() - keptMs,
     limits: { leftMs },
     fromUs,
-    keptOptions: Object.keys(givenOptionsOf(record)),
-    leastNodes: (record.search ?? record.plan?.options)?.nodes,
     tellsStory: true,
   });
   for (const run of [story, smallest]) if (run?.runId) onStored(run.runId);

@@ -10,9 +10,10 @@ import { type CampaignRecord, storedRunsOf } from '../../results/store/campaign-
 import { deleteResult } from '../../results/store/clean-results.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { listedFailures } from '../../results/verdict/known.js';
+import { mayBeBug } from '../../results/verdict/unknowns.js';
 import { afterNight } from '../bugs/after-night.js';
+import { BugBacklog } from '../bugs/bug-backlog.js';
 import type { Perform } from '../bugs/bug-tries.js';
-import { Examinations } from '../bugs/examinations.js';
 import { currentCommit } from '../bugs/git.js';
 import { givenOptionsOf, runWith } from '../bugs/given-options.js';
 import { ScheduleReplay } from '../bugs/replay-schedule.js';
@@ -24,7 +25,7 @@ import type { RunSummary } from '../run-summary.js';
 import { addTime } from '../stopwatch.js';
 import { countKnown } from './known-ledger.js';
 import type { Ledger } from './ledger.js';
-import type { QueueEnvironment } from './shrink-queue.js';
+import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
 
 /** The most of the budget that the replays take. */
 const REPLAY_SHARE = 0.3;
@@ -41,7 +42,7 @@ const MOST_SAMPLES = 16;
 /** Adds `--bugs` to another ledger: it replays the folder's bugs, and keeps one run for each violation and its faults. */
 export class BugLedger implements Ledger {
   private readonly state: BugsState;
-  private readonly examinations: Examinations | undefined;
+  private readonly queue: ShrinkQueue | undefined;
   /** Runs that are deleted at the end, unless the record names them then. */
   private readonly stored = new Set<string>();
 
@@ -67,7 +68,8 @@ export class BugLedger implements Ledger {
     };
     record.bugs = this.state;
     const examining = { ...environment, perform: this.perform, onStored: (runId: string) => this.stored.add(runId) };
-    if (record.profile !== BUG_REPLAY) this.examinations = new Examinations(record, this.state, folder.bugs, examining);
+    if (record.profile !== BUG_REPLAY)
+      this.queue = new ShrinkQueue(new BugBacklog(record, this.state, folder.bugs, examining), record, environment);
     this.update();
   }
 
@@ -117,7 +119,7 @@ export class BugLedger implements Ledger {
 
   async settle(): Promise<void> {
     const { store } = this.environment;
-    await this.examinations?.examineAll();
+    await this.queue?.shrinkAll();
     // Campaigns enter their nights in the order in which they end.
     this.state.at = new Date().toISOString();
     this.update();
@@ -133,7 +135,7 @@ export class BugLedger implements Ledger {
       .map(failureOf);
     const { news, unexplained } = afterNight(this.folder, this.state);
     Object.assign(this.state, { news, unexplained });
-    this.environment.budget.reservedMs = this.examinations?.wantedMs() ?? 0;
+    this.queue?.reserveTime();
   }
 
   /** Each shard must know which bugs are open. The fixed ones are shared out, and another comes first each night. */
@@ -161,8 +163,11 @@ export class BugLedger implements Ledger {
         if (run.verdict === 'invalid') invalid.push(run);
         const entries = (run.known ?? []).flatMap((at) => record.known?.failures[at] ?? []);
         if (outcome === 'failed' && run.isKnown) replay.result.knownAs = entries.find((entry) => !entry.bug)?.reason;
-        // A certificate must name each run with a violation.
-        if (record.search || (record.plan && run.verdict !== 'invalid')) return;
+        // Attempts are no evidence for a hunt or a certificate. But these judge each that may show another bug, and a
+        // certificate must name each run with a violation.
+        const isCounted =
+          record.profile === BUG_REPLAY || mayBeBug(run.doubt) || (record.plan && run.verdict === 'invalid');
+        if (!isCounted) return;
         countKnown(record, run);
         this.inner.count(run);
       },
@@ -171,7 +176,7 @@ export class BugLedger implements Ledger {
     const conclude = (): void => {
       const isOwn = ({ failure }: Occurrence) =>
         replay.result.conclusion === 'occurs' && symptomsOf(bug).some((symptom) => isNoWorse(symptom, failure));
-      const shrinksAgain = schedule.isUnshrunk && this.examinations;
+      const shrinksAgain = schedule.isUnshrunk && this.queue;
       for (const { occurrences = [], runId } of invalid)
         this.add(
           occurrences

@@ -5,24 +5,28 @@ import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
 import { episodesIn, sequencesIn } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
-import { mayRepeat } from '../../results/verdict/doubt.js';
 import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
 import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
 import { byCause, isApart, sumOfSightings } from '../../results/verdict/sightings.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
 import { triggerOf } from '../../results/verdict/triggers.js';
+import { mayBeBug, mayRepeat } from '../../results/verdict/unknowns.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DETERMINISM } from '../../run/judge/determinism.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isTooCostlyToRepeat } from '../repeats.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary } from '../run-summary.js';
+import { FailureBacklog } from './failure-backlog.js';
 import type { Ledger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
 
 /** A sentence names no more of the failures that followed another. */
 const MOST_ALSO_FOUND = 8;
+
+/** Of the simulated runs that may show a bug, so many keep their folders for each reason. */
+const MOST_UNKNOWN_KEPT = 10;
 
 const UNENDED = { reason: 'cut-off', summary: 'The run was still in progress when the search ended.' } as const;
 
@@ -32,7 +36,7 @@ interface SearchEnvironment extends QueueEnvironment {
 
 /** Counts the runs of a hunt or an exploration, which are too many to list. It keeps one run for each failure. */
 export class SearchLedger implements Ledger {
-  private readonly queue: ShrinkQueue;
+  private readonly queue: ShrinkQueue | undefined;
 
   constructor(
     private readonly folder: RunFolder,
@@ -41,9 +45,11 @@ export class SearchLedger implements Ledger {
   ) {
     // The page of the search that this one continues links to these.
     const inherited = storedRunsOf(record);
-    this.queue = new ShrinkQueue(folder, record, environment, (runId) => {
+    const backlog = new FailureBacklog(folder, record, environment, (runId) => {
       if (!inherited.includes(runId)) this.discardUnused(runId);
     });
+    if (environment.shrinks) this.queue = new ShrinkQueue(backlog, record, environment);
+    this.queue?.reserveTime();
   }
 
   prepare(request: RunRequest): RunRequest {
@@ -66,15 +72,17 @@ export class SearchLedger implements Ledger {
       record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
     this.addFailures(run);
     this.discardUnused(run.runId);
-    this.queue.update(run.failures.length > 0);
+    // Such a search has ended, and need not wait for its other runs.
+    if (this.environment.failFast && run.failures.length > 0) void this.settle();
+    else this.queue?.reserveTime();
   }
 
   made(): number {
     return runsIn(this.record.tally ?? []);
   }
 
-  settle(): Promise<void> {
-    return this.queue.shrinkAll();
+  async settle(): Promise<void> {
+    await this.queue?.shrinkAll();
   }
 
   private addToTally(run: RunSummary, isReplaced = false): void {
@@ -86,7 +94,12 @@ export class SearchLedger implements Ledger {
     const isOpen = doubt !== undefined && !traits.replayable && !mayRepeat(doubt, traits) && !isInterrupted(run);
     // A second try does not settle a doubt that may be a bug.
     const role = isOpen ? 'required' : isReplaced && mayRepeat(doubt, traits) ? 'replaced' : 'drawn';
-    const row = countOf({ ...run, runId: isOpen ? run.runId : undefined }, role);
+    const isKept =
+      isOpen ||
+      (mayBeBug(doubt) &&
+        runsIn(tally, ({ reason, checker }) => reason === doubt?.reason && checker === doubt?.checker) <
+          MOST_UNKNOWN_KEPT);
+    const row = countOf({ ...run, runId: isKept ? run.runId : undefined }, role);
     record.tally = sumOf([...tally, row]);
     if (row.first && options.schedule && record.tally.length > tally.length) {
       const name = `unknown-${this.made()}.schedule.json`;

@@ -76,6 +76,7 @@ class LeasedLocksChecker extends StepChecker {
     const held = [...this.locks.values()].filter(({ holdings }) => holdings.length > 0).length;
     return this.result('Wrong locks', this.counts, {
       verdict: isTested ? 'valid' : 'unknown',
+      ...(!isTested && { reason: 'thin-evidence' }),
       ...(isTested && !isCompared && { caveat: 'not-judged' }),
       summary: isCompared
         ? `${count(held, 'lock')} had one holder at a time and increasing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`

@@ -72,6 +72,7 @@ class RegistrationsChecker extends StepChecker {
     const isTested = registered > 0 && discoveries > 0;
     return this.result('Wrong registry', this.counts, {
       verdict: isTested ? 'valid' : 'unknown',
+      ...(!isTested && { reason: 'thin-evidence' }),
       summary: isTested
         ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared later`}.`
         : 'No instance was registered and discovered, so there is nothing to check.',

@@ -93,6 +93,8 @@ class WatchedEventsChecker extends StepChecker {
           : undefined;
     return this.result('Wrong events', this.counts, {
       verdict: doubt === undefined ? 'valid' : 'unknown',
+      // Each event that came was judged. Those that did not come are a matter of liveness.
+      ...(doubt !== undefined && { isSafety: false }),
       summary:
         doubt ??
         `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} from ${count(written, 'write')}, each event once, in order and without gaps.`,

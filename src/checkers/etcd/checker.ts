@@ -142,7 +142,12 @@ class ReportChecker implements LinearizabilityChecker {
       };
     }
     if (acknowledged === 0) {
-      return { ...base, verdict: 'unknown', summary: 'No operation was acknowledged, so there is nothing to check.' };
+      return {
+        ...base,
+        verdict: 'unknown',
+        reason: 'thin-evidence',
+        summary: 'No operation was acknowledged, so there is nothing to check.',
+      };
     }
     if (missing?.certain === false) return { ...base, verdict: 'unknown', summary: remarks.join(' ') };
     const past = pastReads > 0 ? `, ${count(pastReads, 'read')} of an older revision included` : '';
@@ -154,7 +159,12 @@ class ReportChecker implements LinearizabilityChecker {
     if (decision.suspicious.length > 0) {
       return { ...base, verdict: 'valid', caveat: 'warning', summary: `${summary} ${warningOf(decision.suspicious)}` };
     }
-    return { ...base, verdict: 'valid', summary, ...((missing || skipped.length > 0) && { caveat: 'not-judged' }) };
+    return {
+      ...base,
+      verdict: 'valid',
+      summary,
+      ...((missing || skipped.length > 0) && { caveat: 'not-judged', isPartial: true }),
+    };
   }
 
   /** Sentences about results that were not judged. */

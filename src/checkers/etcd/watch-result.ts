@@ -65,5 +65,10 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
     `Not checked: delivery times${errors > 0 ? `, and the errors in ${count(errors, 'response')}` : ''}.`,
     ...(unused.length > 0 ? [`Not used: ${enumerated(unused)}.`] : []),
   ].join(' ');
-  return { ...base, verdict: 'valid', summary, ...((partial || withoutRequest > 0) && { caveat: 'not-judged' }) };
+  return {
+    ...base,
+    verdict: 'valid',
+    summary,
+    ...((partial || withoutRequest > 0) && { caveat: 'not-judged', isPartial: true }),
+  };
 }

@@ -143,7 +143,7 @@ export class HealedMajority implements ProgressRule {
     if (!this.options.isExcused()) return { ...base, verdict: 'valid', summary };
     const rest =
       'Not checked: recovery after a crash, or after a fault whose effect may continue once the fault is healed.';
-    return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${summary} ${rest}` };
+    return { ...base, verdict: 'valid', caveat: 'not-judged', isPartial: true, summary: `${summary} ${rest}` };
   }
 
   private periodAfter({ timeUs }: FaultEvent): Period | undefined {

@@ -74,7 +74,7 @@ export function exitCodes(): Checker {
       const [ending, ...output] = stuck.error?.split('\n') ?? [];
       const said = output.length > 0 ? ` Its last line was ${quoteLogLine(output.at(-1) as string)}.` : '';
       const summary = `${stuck.key} on ${stuck.value} ${ending}, which proves nothing.${said} If it needs more time, pass --workload ${TEST_COMMANDS}:timeout=10m.`;
-      return { ...result, verdict: 'unknown', summary };
+      return { ...result, verdict: 'unknown', isSafety: false, summary };
     }
     const killed =
       facts.killed > 0 ? ` Not checked: ${count(facts.killed, 'command')} that Assay killed or disturbed.` : '';

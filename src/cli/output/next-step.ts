@@ -1,4 +1,5 @@
 import { traitsByName } from '../../core/contracts/traits.js';
+import { unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { nameOf } from '../../results/verdict/failure.js';
@@ -58,14 +59,14 @@ function afterViolation(record: CampaignRecord, results: string): Step {
 function afterUnknown(record: CampaignRecord, results: string): Step | undefined {
   const { system, search, backends, evidence, finished, bugs } = record;
   const tally = tallyOf(record);
-  const [commonest] = tally.filter(({ reason }) => reason).sort((left, right) => right.runs - left.runs);
+  const [commonest] = unknownRows(tally);
   if (commonest?.reason === 'harness' && tally.every(({ verdict }) => verdict === 'unknown')) {
     const words = systemWords({ system, systemOptions: search?.systemOptions ?? {} });
     return ['Check the adapter step by step.', `npx --no assay doctor ${words} --backend ${backends[0]}`];
   }
   if (evidence?.wayOut && evidence.wayOut !== REPLAY_INCONCLUSIVE) return [evidence.wayOut];
   if (!finished) return undefined;
-  if (bugs?.verdict === 'unknown')
+  if (bugs?.news.some(({ verdict }) => verdict === 'unknown'))
     return ['Replay the stored bugs that are still undecided.', `npx --no assay replay ${pathWord(bugs.folder)}`];
   const [runId] = commonest?.runIds ?? [];
   const replay = runId ? `npx --no assay replay ${runWord(results, runId)}` : commonest?.first?.replay;

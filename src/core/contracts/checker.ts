@@ -52,6 +52,13 @@ export interface CheckResult {
   readonly suspect?: { readonly timeUs: Micros; readonly node?: NodeId; readonly lacksEntries?: boolean };
   /** Only with the verdict `unknown`. Default: `undecided`. A campaign may repeat a run whose evidence is thin. */
   readonly reason?: DoubtReason;
+  /**
+   * Only with the reason `undecided`: whether a violation of safety may have gone unnoticed. No campaign with such a run is
+   * valid. Default: whether the checker's class is `safety`.
+   */
+  readonly isSafety?: boolean;
+  /** Only with the caveat `not-judged`: whether the check did judge a part of the run. Default: false. */
+  readonly isPartial?: boolean;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */
   readonly summary: string;
   /** Violations, worst first. Empty unless the verdict is `invalid`. */

@@ -2,7 +2,6 @@ import { count } from '../../core/kernel/count.js';
 import { BUG_REPLAY, type BugsState } from '../store/bugs.js';
 import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
-import { REASON_WORDS } from '../verdict/doubt.js';
 import { nameOf } from '../verdict/failure.js';
 import { leavesOpen } from '../verdict/judge.js';
 import { decisiveVerdict, describeKnown, listedFailures } from '../verdict/known.js';
@@ -178,7 +177,6 @@ function bugCases(bugs: BugsState, campaign: CampaignRecord): OwnCase[] {
 
 /** CI systems track and mute tests by name, so names keep these words. */
 const REASONS_IN_NAMES = {
-  ...REASON_WORDS,
   'probe-failed': 'with a failed probe',
   harness: 'not finished by the harness',
   spun: 'with a node that spins',

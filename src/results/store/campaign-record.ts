@@ -40,7 +40,13 @@ const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
  */
 export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
 
-const doubtSchema = z.object({ reason: z.enum(REASONS), checker: z.string().optional(), summary: z.string() });
+const doubtSchema = z.object({
+  reason: z.enum(REASONS),
+  checker: z.string().optional(),
+  summary: z.string(),
+  /** Present if a check of safety is undecided. */
+  isSafety: z.boolean().optional(),
+});
 
 /** A row of the tally: the runs that ended in the same way. */
 const countSchema = z.object({
@@ -54,6 +60,7 @@ const countSchema = z.object({
   /** For unknown runs: the reason, the checker that gave it, the first such run, and the runs that have folders. */
   reason: doubtSchema.shape.reason.optional(),
   checker: z.string().optional(),
+  isSafety: doubtSchema.shape.isSafety,
   first: z.object({ title: z.string(), summary: z.string(), replay: z.string().optional() }).optional(),
   runIds: z.array(z.string()).optional(),
 });

@@ -84,6 +84,8 @@ export const checkResultSchema = z.object({
     .optional(),
   /** Why the verdict is unknown. Absent: the checker could not decide. */
   reason: z.enum(DOUBT_REASONS).optional(),
+  isSafety: z.boolean().optional(),
+  isPartial: z.boolean().optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
   /** Findings that do not count as violations. Absent if there is none, and in runs of older releases. */

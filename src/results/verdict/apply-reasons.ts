@@ -1,6 +1,8 @@
+import { hasOwnPlaces } from '../../checkers/crashes.js';
 import {
   type Anomaly,
   type CheckResult,
+  classOf,
   findingsIn,
   LIKELY_CAUSE,
   type MarkedFinding,
@@ -22,7 +24,16 @@ export function applyReasons(given: Readonly<RunRecord['checks']>, facts: RunFac
     const run = { ...facts, checks };
     if (covers) checks = checks.map((check) => mark(check, reason, (anomaly) => covers({ check, anomaly }, run)));
   }
-  return [...cutOffCheck(found, facts), ...checks.map(withEffects)];
+  return [...cutOffCheck(found, facts), ...checks.map((check) => withClass(withEffects(check), facts))];
+}
+
+/** Notes that an undecided check is one of safety. A campaign sees only the results, and not their checkers. */
+function withClass(check: CheckResult, { checkers = [] }: RunFacts): CheckResult {
+  const { checker, verdict, reason = 'undecided' } = check;
+  if (verdict !== 'unknown' || reason !== 'undecided') return check;
+  const isSafety =
+    hasOwnPlaces(checker) || checkers.some((each) => each.name === checker && classOf(each) === 'safety');
+  return isSafety ? { isSafety, ...check } : check;
 }
 
 function mark(check: CheckResult, reason: MarkReason, covers: (anomaly: Anomaly) => string | boolean): CheckResult {

@@ -1,7 +1,10 @@
 import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import type { CampaignEvidence, Count } from '../store/campaign-record.js';
-import { describeReasons, runsIn, type Tally } from './tally.js';
+import type { RunRecord } from '../store/run-record.js';
+import { doubtOf } from './doubt.js';
+import { countOf, describeReasons, runsIn, type Tally } from './tally.js';
+import { isTolerated } from './unknowns.js';
 
 /** What a campaign demands of its runs, besides that none finds a violation. */
 export interface Standard {
@@ -11,6 +14,8 @@ export interface Standard {
   readonly evidence?: CampaignEvidence | undefined;
   /** The minimum share of runs that must be valid. Default: 0. */
   readonly leastValid?: number;
+  /** Whether it is valid to have made no run. Default: false. */
+  readonly mayBeEmpty?: boolean;
   /** What the user should do if fewer runs are valid. */
   readonly wayToMoreValid?: string | undefined;
 }
@@ -18,13 +23,12 @@ export interface Standard {
 export const REPLAY_INCONCLUSIVE = 'Replay the first inconclusive run to see why it has no verdict.';
 
 /**
- * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if
- * a required run is unknown, the harness failed in a run that was not repeated, a run was not deterministic, a guest
- * spun, too few runs are valid, the evidence is insufficient, or the campaign is unfinished.
+ * The verdict of all runs that a command has made. One violation makes it invalid. Otherwise it is unknown if a run
+ * {@link leavesOpen}, too few runs are valid, the evidence is insufficient, or the command is unfinished.
  */
 export function judge(
   tally: Tally,
-  { finished, evidence, leastValid = 0, wayToMoreValid = REPLAY_INCONCLUSIVE }: Standard,
+  { finished, evidence, leastValid = 0, mayBeEmpty, wayToMoreValid = REPLAY_INCONCLUSIVE }: Standard,
 ): { readonly verdict: Verdict; readonly evidence: CampaignEvidence | undefined } {
   if (tally.some(({ verdict }) => verdict === 'invalid')) return { verdict: 'invalid', evidence };
   const all = runsIn(tally);
@@ -37,12 +41,24 @@ export function judge(
       evidence: { verdict: 'unknown', summary: `${summary} ${evidence?.summary ?? ''}`.trim(), wayOut },
     };
   }
-  const isOpen = !finished || all === 0 || tally.some(leavesOpen);
+  const isOpen = !finished || (all === 0 && !mayBeEmpty) || tally.some(leavesOpen);
   return { verdict: worstVerdict([isOpen ? 'unknown' : 'valid', evidence?.verdict ?? 'valid']), evidence };
 }
 
 /** Whether these runs keep their campaign from being valid. */
-export function leavesOpen({ verdict, role, reason }: Count): boolean {
-  const isGrave = reason === 'harness' || reason === 'not-deterministic' || reason === 'spun';
-  return verdict === 'unknown' && (role === 'required' || (role === 'drawn' && isGrave));
+export function leavesOpen(row: Count): boolean {
+  return row.verdict === 'unknown' && (row.role === 'required' || (row.role === 'drawn' && !isTolerated(row)));
+}
+
+/** The first run that has the verdict of all these together, for a command that shows one of its runs. */
+export function decidingRun<Run extends Pick<RunRecord, 'verdict' | 'checks' | 'error'>>(
+  required: readonly Run[],
+  drawn: readonly Run[] = [],
+): Run | undefined {
+  const runs = [...required, ...drawn];
+  const tally = runs.map((run, index) =>
+    countOf({ title: '', verdict: run.verdict, doubt: doubtOf(run) }, index < required.length ? 'required' : 'drawn'),
+  );
+  const { verdict } = judge(tally, { finished: true });
+  return runs[tally.findIndex((row) => (verdict === 'unknown' ? leavesOpen(row) : row.verdict === verdict))];
 }

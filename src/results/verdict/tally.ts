@@ -7,7 +7,8 @@ import {
   REASONS,
   type VariedRun,
 } from '../store/campaign-record.js';
-import { type Doubt, REASON_WORDS } from './doubt.js';
+import type { Doubt } from './doubt.js';
+import { mayBeBug, mayRepeat, UNKNOWNS } from './unknowns.js';
 
 /** Every run that a campaign made. Runs that ended in the same way share a row. */
 export type Tally = readonly Count[];
@@ -22,11 +23,12 @@ export type CountedRun = Pick<CampaignRun, 'title' | 'verdict' | 'doubt'> & {
 export function countOf({ title, verdict, doubt, replay, runId }: CountedRun, role: Count['role']): Count {
   const row = { verdict, role, runs: 1 };
   if (verdict !== 'unknown' || doubt === undefined) return row;
-  const { reason, checker, summary } = doubt;
+  const { reason, checker, summary, isSafety } = doubt;
   return {
     ...row,
     reason,
     ...(checker !== undefined && { checker }),
+    ...(isSafety && { isSafety }),
     first: { title, summary, ...(replay !== undefined && { replay }) },
     ...(runId !== undefined && { runIds: [runId] }),
   };
@@ -36,7 +38,7 @@ export function countOf({ title, verdict, doubt, replay, runId }: CountedRun, ro
 export function sumOf(rows: Iterable<Count>): Count[] {
   const sums = new Map<string, Count>();
   for (const row of rows) {
-    const key = `${row.verdict} ${row.role} ${row.reason} ${row.checker}`;
+    const key = `${row.verdict} ${row.role} ${row.reason} ${row.checker} ${row.isSafety}`;
     const sum = sums.get(key);
     const runIds = [...(sum?.runIds ?? []), ...(row.runIds ?? [])];
     sums.set(key, sum ? { ...sum, runs: sum.runs + row.runs, ...(runIds.length > 0 && { runIds }) } : row);
@@ -54,8 +56,7 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
   const stored = (run: CampaignRun, role: Count['role']) => countOf({ ...run, doubt: doubtOfListed(run) }, role);
   // A proof only needs enough clean runs, so extra runs that were inconclusive by bad luck do not count against it.
   const isSpare = (run: CampaignRun) =>
-    (profile === 'prove-fix' &&
-      ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '')) ||
+    (profile === 'prove-fix' && mayRepeat(doubtOfListed(run), { virtualTime: false })) ||
     // A run that the budget stopped is not required either. It is listed with the runs that were skipped for lack of
     // time.
     run.stoppedBy === 'budget' ||
@@ -69,10 +70,10 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
 
 /**
  * Whether the run was to gather episodes, was inconclusive, and counts as a varied run does: other runs give the evidence,
- * unless its reason is one that `leavesOpen` holds against any run. A node that did not come back is never excused.
+ * unless its reason is one that `leavesOpen` holds against any run.
  */
 export function isSpareSample({ episodes, doubt }: CampaignRun): boolean {
-  return episodes !== undefined && doubt !== undefined && doubt.reason !== 'node-not-back';
+  return episodes !== undefined && doubt !== undefined && !mayBeBug(doubt);
 }
 
 /** Why a listed run is unknown. For records of older versions, which store no doubt, it is inferred from the checks. */
@@ -115,7 +116,7 @@ export function byReason(tally: Tally): { readonly reason: Doubt['reason']; read
 /** "3 with too little evidence, 1 cut off" */
 export function describeReasons(tally: Tally): string {
   return byReason(tally)
-    .map(({ reason, runs }) => `${grouped(runs)} ${REASON_WORDS[reason]}`)
+    .map(({ reason, runs }) => `${grouped(runs)} ${UNKNOWNS[reason].words}`)
     .join(', ');
 }
 

@@ -14,13 +14,12 @@ import type { Tally } from './tally.js';
 export function withBugs(record: CampaignRecord, tally: Tally, standard: Standard): CampaignRecord {
   const { bugs, profile } = record;
   if (!bugs) return record;
-  const isReplay = profile === BUG_REPLAY;
-  const ofRuns = (): Verdict => {
-    if (isReplay) return standard.finished ? 'valid' : 'unknown';
-    return verdictWithout({ runs: Number.POSITIVE_INFINITY }, tally, standard);
-  };
+  const ofRuns = verdictWithout({ runs: Number.POSITIVE_INFINITY }, tally, {
+    ...standard,
+    mayBeEmpty: profile === BUG_REPLAY,
+  });
   const verdict = worstVerdict([
-    hasUnacceptedBug(bugs) ? 'invalid' : ofRuns(),
+    hasUnacceptedBug(bugs) ? 'invalid' : ofRuns,
     ...bugs.news.map((news) => verdictOfBug(news, record)),
   ]);
   const hasFailed = record.verdict === 'invalid' || bugs.replays.some(({ conclusion }) => conclusion === 'occurs');

@@ -37,6 +37,7 @@ export function untilTreason(checker: Checker): Checker {
         ...rest,
         verdict: 'valid',
         caveat: 'not-judged',
+        isPartial: true,
         summary: `Not checked: the steps after a node became a traitor at ${showTime(sinceUs)}. Until then: ${result.summary}`,
         facts: {
           ...result.facts,

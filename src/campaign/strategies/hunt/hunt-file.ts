@@ -34,10 +34,12 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
   );
   const { traces, reached = [], leads = [], timing, commands } = hunt ?? {};
   const [error] = sumOf(
-    tally.filter(leavesOpen).map((row) => ({ ...row, role: 'required', reason: undefined, checker: undefined })),
+    tally
+      .filter(leavesOpen)
+      .map((row) => ({ ...row, role: 'required', reason: undefined, checker: undefined, isSafety: undefined })),
   );
   const doubts = tally
-    .filter((row) => !leavesOpen(row) && (row.reason === 'undecided' || row.reason === 'node-not-back'))
+    .filter((row) => row.role !== 'required' && (row.reason === 'undecided' || row.reason === 'node-not-back'))
     .map(({ checker = '', runs, first }) => ({
       checker,
       runs,

@@ -6,7 +6,7 @@ import { quote } from '../../../core/kernel/quote.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { ResultsStore, type RunFolder } from '../../../results/store/results.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
-import { mayRepeat } from '../../../results/verdict/doubt.js';
+import { mayRepeat } from '../../../results/verdict/unknowns.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { withOptions } from '../../../run/record/replay-command.js';

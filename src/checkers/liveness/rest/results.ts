@@ -144,7 +144,7 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   return {
     ...base,
     verdict: 'valid',
-    ...(spared && { caveat: 'not-judged' }),
+    ...(spared && { caveat: 'not-judged', isPartial: true }),
     summary: `Without load, ${settled.held}.${lone}`,
   };
 }

@@ -1,8 +1,8 @@
 import { count } from '../../../core/kernel/count.js';
-import type { Count } from '../../store/campaign-record.js';
-import { REASON_WORDS } from '../../verdict/doubt.js';
+import type { Count, Doubt } from '../../store/campaign-record.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import type { Tally } from '../../verdict/tally.js';
+import { UNKNOWNS } from '../../verdict/unknowns.js';
 
 /** The rows of unknown runs: first those that leave the verdict open, then the most frequent. */
 export function unknownRows(tally: Tally): Count[] {
@@ -17,8 +17,11 @@ export function describeUnknownRuns(row: Count): string {
 }
 
 /** "undecided (linearizability)" */
-export function describeReason({ reason = 'undecided', checker = 'evidence' }: Count, words = REASON_WORDS): string {
-  return `${words[reason]}${checker === 'evidence' ? '' : ` (${checker})`}`;
+export function describeReason(
+  { reason = 'undecided', checker = 'evidence' }: Count,
+  words: Partial<Record<Doubt['reason'], string>> = {},
+): string {
+  return `${words[reason] ?? UNKNOWNS[reason].words}${checker === 'evidence' ? '' : ` (${checker})`}`;
 }
 
 /** What these unknown runs mean for the verdict of their campaign. */

@@ -1,13 +1,10 @@
-import { messageOf } from '../../core/kernel/errors.js';
 import { acceptedFor, type Bug, type BugsState, type Occurrence, symptomsOf } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import { nameOf, sameFailure } from '../../results/verdict/failure.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { sameFailure } from '../../results/verdict/failure.js';
 import { measureOld } from '../changed/builds.js';
 import { measurementOf } from '../changed/measurement.js';
-import type { QueueEnvironment } from '../ledgers/shrink-queue.js';
-import { withoutTraceCheckers } from '../perform-request.js';
-import { ShrinkThreads } from '../shrink/shrink-threads.js';
-import { addTime } from '../stopwatch.js';
+import type { Backlog, QueueEnvironment, ShrinkTask, TaskSettings } from '../ledgers/shrink-queue.js';
 import { BugTries, type Perform } from './bug-tries.js';
 import { occurs, sortIntoEntries } from './entries.js';
 import { examine } from './examine.js';
@@ -24,11 +21,10 @@ const OVERTIME_MS = 90_000;
 /** The most occurrences that one campaign examines: those that no entry explains, and others. */
 const MOST = { unexplained: 8, others: 3 } as const;
 
-/** Decides which occurrences are shrunk, and for how long. They wait until the search has had its time. */
-export class Examinations {
+/** Which violations a campaign with a folder of bugs shrinks, and for how long. */
+export class BugBacklog implements Backlog {
   private readonly tried = new Set<Occurrence>();
   private readonly made = { unexplained: 0, others: 0 };
-  private spentMs = 0;
 
   /** @param onStored called with each run that may no longer be needed */
   constructor(
@@ -38,32 +34,30 @@ export class Examinations {
     private readonly environment: QueueEnvironment & { readonly perform: Perform; onStored(runId: string): void },
   ) {}
 
-  /** The time that the search must leave. */
-  wantedMs(): number {
-    const { limitMs } = this.environment.budget;
-    return Number.isFinite(limitMs) && this.next() ? Math.max(0, SHARE * limitMs - this.spentMs) : 0;
+  needsTime(): boolean {
+    return this.next() !== undefined;
   }
 
-  async examineAll(): Promise<void> {
-    const { budget, signal, jobs = 1 } = this.environment;
-    for (let next = this.next(); next; next = this.next()) {
-      const { occurrence, kind } = next;
-      this.tried.add(occurrence);
-      this.made[kind]++;
-      const fromMs = budget.spentMs();
-      const shareMs = Math.min(SHARE * budget.limitMs - this.spentMs, budget.limitMs - fromMs);
-      const overMs = Math.min(OVERTIME_MS, budget.limitMs + OVERTIME_MS - fromMs);
-      const ownMs = kind === 'others' ? shareMs : Math.max(shareMs / 2, overMs);
-      if (kind === 'others' && (ownMs <= 0 || signal.aborted)) continue;
-      await this.examine(occurrence, kind === 'others', () => fromMs + ownMs - budget.spentMs()).catch(
-        (error: unknown) =>
-          this.record.leftOut.push(
-            `a schedule of ${nameOf(occurrence.failure)} (shrinking failed: ${messageOf(error)})`,
-          ),
-      );
-      this.spentMs += budget.spentMs() - fromMs;
-      addTime(this.record, { shrinking: jobs * (budget.spentMs() - fromMs) });
-    }
+  totalMs(): number {
+    return SHARE * this.environment.budget.limitMs;
+  }
+
+  take(): ShrinkTask | undefined {
+    const { budget, signal } = this.environment;
+    const next = this.next();
+    if (!next) return undefined;
+    const { occurrence, kind } = next;
+    this.tried.add(occurrence);
+    this.made[kind]++;
+    return {
+      failure: occurrence.failure,
+      runId: occurrence.runId as string,
+      timeMs(shareMs) {
+        if (kind === 'others') return shareMs > 0 && !signal.aborted ? shareMs : undefined;
+        return Math.max(shareMs / 2, OVERTIME_MS + Math.min(0, budget.limitMs - budget.spentMs()));
+      },
+      shrink: (found, settings) => this.examine(occurrence, kind === 'others', found, settings),
+    };
   }
 
   private next(): { readonly occurrence: Occurrence; readonly kind: keyof typeof MOST } | undefined {
@@ -86,24 +80,18 @@ export class Examinations {
   }
 
   /** @param isOptional whether the occurrence stays as it is if it cannot be shrunk */
-  private async examine(occurrence: Occurrence, isOptional: boolean, leftMs: () => number): Promise<void> {
-    const { record, state, environment } = this;
-    const { store, pool, jobs = 1, onProgress, onStored } = environment;
-    const found = occurrence.runId as string;
-    const traces = record.hunt?.traces;
-    const catalogue = traces === false ? withoutTraceCheckers(environment.catalogue) : environment.catalogue;
-    const { options: ofRun } = await store.open(found).readRecord();
-    const threads = ShrinkThreads.of(ofRun, jobs, environment.catalogue, traces, pool?.idleThreads?.());
-    const position = { number: 0, of: 0, title: `shrinking ${nameOf(occurrence.failure)}` };
-    const { signal, perform, headroom } = environment;
-    const settings = { catalogue, signal, perform, leftMs, label: 'finding the faults that the bug needs' };
-    const { schedule, options, runId } = await examine(occurrence, found, {
-      ...settings,
-      ...{ store, record, threads, headroom, onStored },
-      onProgress: (progress) => onProgress?.(progress, position),
-    }).finally(() => threads?.close());
+  private async examine(
+    occurrence: Occurrence,
+    isOptional: boolean,
+    found: RunRecord,
+    given: TaskSettings,
+  ): Promise<void> {
+    const { record, state } = this;
+    const { perform, onStored } = this.environment;
+    const settings = { ...given, record, perform, onStored, label: 'finding the faults that the bug needs' };
+    const { schedule, options, runId } = await examine(occurrence, found, settings);
     if (isOptional && schedule.isUnshrunk) return;
-    onStored(found);
+    onStored(found.id);
     Object.assign(occurrence, { runId, examined: { schedule, options } });
     // Entries are made in the order of this list.
     state.occurrences = [...state.occurrences.filter((each) => each !== occurrence), occurrence];

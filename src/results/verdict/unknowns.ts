@@ -1,0 +1,50 @@
+// The one table of the unknown runs that a command may tolerate.
+import type { BackendTraits } from '../../core/contracts/traits.js';
+import type { Count, Doubt } from '../store/campaign-record.js';
+
+interface Unknown {
+  /** Follows a number of runs: "3 with too little evidence". */
+  readonly words: string;
+  /** Whether a random sample may have such runs, and still be valid. */
+  readonly isTolerated: boolean;
+  /** Where another run may take the place of a required one, because that cannot hide a bug. Default: nowhere. */
+  readonly isRepeated?: 'always' | 'in-real-time';
+}
+
+/** If a run is unknown for several reasons, the first of this table counts. Possible bugs come before bad luck. */
+export const UNKNOWNS: Readonly<Record<Doubt['reason'], Unknown>> = {
+  harness: { words: 'that Assay could not finish', isTolerated: false },
+  'not-deterministic': { words: 'not deterministic', isTolerated: false },
+  spun: { words: 'with a node in a busy loop', isTolerated: false },
+  'cut-off': { words: 'cut off', isTolerated: true },
+  'node-not-back': { words: 'with a node that did not come back', isTolerated: false },
+  // Unless the check is one of safety: see `mayBeBug`.
+  undecided: { words: 'undecided', isTolerated: true },
+  overloaded: { words: 'with slow service on an overloaded machine', isTolerated: true, isRepeated: 'always' },
+  // A busy machine can spoil a probe. In virtual time, the system or the fault is wrong.
+  'probe-failed': {
+    words: 'with a fault or heal that could not be confirmed',
+    isTolerated: true,
+    isRepeated: 'in-real-time',
+  },
+  'thin-evidence': { words: 'with too little evidence', isTolerated: true, isRepeated: 'always' },
+  excused: { words: 'with slow service under a heavy load', isTolerated: true },
+};
+
+type Reason = Pick<Count, 'reason' | 'isSafety'>;
+
+/** Whether the run may have had a violation that Assay could not prove. Such a run is stored, and never tolerated. */
+export function mayBeBug(doubt: Reason | undefined): boolean {
+  return doubt?.reason === 'node-not-back' || doubt?.isSafety === true;
+}
+
+/** Whether a random sample may have a run that is unknown for this reason. */
+export function isTolerated(doubt: Reason): boolean {
+  return UNKNOWNS[doubt.reason ?? 'undecided'].isTolerated && !mayBeBug(doubt);
+}
+
+/** Whether another run may take the place of one that is unknown for this reason. */
+export function mayRepeat(doubt: Reason | undefined, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
+  const where = doubt?.reason && UNKNOWNS[doubt.reason].isRepeated;
+  return where === 'always' || (where === 'in-real-time' && !virtualTime);
+}
