@@ -131,8 +131,8 @@ async function performOnce(
   const once = {
     ...given,
     ...joinListeners(listeners, cameTrue),
-    // Tries repeat one schedule, so which functions they reach is not worth its cost.
-    ...(observes !== 'course' && { onFunctions }),
+    // Tries repeat one schedule, so their coverage is not worth its cost.
+    onFunctions: observes === 'course' ? observer?.onFunctions : onFunctions,
     onLog: signs.onLog,
     onEpisodeEnd,
     catalogue,

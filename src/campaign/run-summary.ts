@@ -11,13 +11,14 @@ import type { FunctionCoverage } from '../results/store/function-coverage.js';
 import { episodesIn, hasSequences, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
 import type { Sighting, TriggerCounts } from '../results/store/sightings.js';
-import type { CameTrue, Try } from '../results/store/strategy-states.js';
+import type { CameTrue } from '../results/store/strategy-states.js';
 import type { TimeSpent } from '../results/store/time-spent.js';
 import type { SignTallies } from '../results/store/unusual.js';
 import { doubtOf } from '../results/verdict/doubt.js';
 import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
 import { causeNameOf, leadOf } from '../results/verdict/findings.js';
 import { replayCommand, withOptions } from '../run/record/replay-command.js';
+import type { WatchedTry } from './changed/one-try.js';
 import type { Moment } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
 
@@ -55,7 +56,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly warned?: Warned;
   readonly moments?: readonly Moment[];
   readonly calibration?: Calibration;
-  readonly tried?: Try;
+  readonly tried?: WatchedTry;
   /** Where the time of the run and its repeats went. */
   readonly spentMs?: TimeSpent;
 }

@@ -91,7 +91,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: GROUPS.failure,
     summary: 'after a fix, show that the failure is gone',
     description:
-      'after a fix: repeat a failed schedule, run or campaign with different timings or new seeds, until each failure is gone with 99 % confidence',
+      'after a fix: repeat a failed schedule, run or campaign with different timings or new seeds, until a tenth of each failure rate is ruled out',
     load: async () => (await import('./commands/prove-fix.js')).addProveFix,
   },
   {

@@ -29,6 +29,8 @@ export type LoadedReplay = GivenOptions &
     | {
         readonly kind: 'schedule';
         readonly options: ScheduledRun;
+        /** Without the options of the command line. */
+        readonly stored: ScheduledRun;
         readonly file: string;
         readonly folder: RunFolder | undefined;
       }
@@ -56,7 +58,7 @@ export async function loadReplay(
     const options = archive?.relocated(stored) ?? relocated(stored, beside);
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
-    return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), file: name, folder };
+    return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), stored: options, file: name, folder };
   }
   const folder = given?.run ?? store.open(name);
   const earlier = await folder.readRecord();

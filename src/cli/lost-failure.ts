@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import { compareCourse, type Step, stepsIn, stepsOf, withSteps } from '../campaign/changed/decisive-moment.js';
 import { measure } from '../campaign/changed/measure.js';
+import { MovedLocations } from '../campaign/changed/moved-locations.js';
 import { closest } from '../campaign/changed/nearby.js';
-import { playTry } from '../campaign/changed/one-try.js';
+import { type PlayedTry, playTry } from '../campaign/changed/one-try.js';
 import { ScheduleRecorder } from '../campaign/shrink/schedule-recorder.js';
 import { count } from '../core/kernel/count.js';
+import { groupBy } from '../core/kernel/maps.js';
 import { quote } from '../core/kernel/quote.js';
 import { HISTORY_FILE, recordedFile } from '../core/reading/recorded-file.js';
 import { pc } from '../results/report/terminal-colours.js';
@@ -14,8 +16,10 @@ import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
 import { type Failure, nameOf } from '../results/verdict/failure.js';
+import { decidingRun } from '../results/verdict/judge.js';
 import type { Course } from '../run/record/course.js';
 import { isChanged, NOT_THE_PACKED } from './compare-replay.js';
+import { concludeReplay } from './conclude-replay.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import type { LoadedReplay } from './load-replay.js';
 import { printRun } from './output/print-run.js';
@@ -26,7 +30,7 @@ import type { Session } from './session.js';
 export interface LostFailure {
   readonly loaded: LoadedReplay;
   readonly failure: Failure;
-  readonly again: RunRecord;
+  readonly first: PlayedTry;
   readonly course: Course;
   /** How many nearby runs to try. */
   readonly tries: number;
@@ -35,14 +39,10 @@ export interface LostFailure {
 /**
  * Says whether the replay came as far as the failure, and tries nearby runs.
  *
- * @returns the nearby run that shows the failure. It then decides the exit code, which another violation does not.
+ * @returns the run that decides the exit code
  */
-export async function examineLostFailure(
-  lost: LostFailure,
-  store: ResultsStore,
-  session: Session,
-): Promise<RunRecord | undefined> {
-  const { loaded, failure, again, course, tries } = lost;
+export async function examineLostFailure(lost: LostFailure, store: ResultsStore, session: Session): Promise<RunRecord> {
+  const { loaded, failure, first, course, tries } = lost;
   const { options } = loaded;
   const comparison = compareCourse(await stepsTo(lost), course, options.schedule?.firstLeader !== undefined);
   session.print(`This ${options.schedule ? 'schedule' : 'replay'} did not lead to ${failure.rule}.`);
@@ -57,32 +57,44 @@ export async function examineLostFailure(
       ].join(' '),
     );
 
-  const { schedule } = options;
-  const scheduled = tries > 0 ? await scheduleOf(lost) : undefined;
-  const tried = scheduled && (await tryNearby(scheduled, lost, store, session));
-  if (tried?.found || again.verdict === 'invalid') return tried?.found;
+  const again = first.record;
+  const scheduled = again.verdict !== 'invalid' && (tries > 0 || first.awaited) ? await scheduleOf(lost) : undefined;
+  const { made, shown } = scheduled
+    ? await tryNearby(scheduled, lost, store, session)
+    : { made: [first], shown: again };
+  session.exitCode = exitCodeOfRun(shown);
+  concludeReplay(made, loaded, session, ({ obstacle }) => {
+    const speaksForFix =
+      comparison !== undefined && made[0]?.outcome === 'passed' && !obstacle && !session.signal.aborted;
+    if (shown.verdict !== 'invalid') advise(lost, speaksForFix, session);
+  });
+  return shown;
+}
+
+function advise(
+  { loaded, first: { record: again }, tries }: LostFailure,
+  speaksForFix: boolean,
+  session: Session,
+): void {
   if (again.archive !== undefined) {
     session.print(
       'The archive contains the program that failed, so the bug is not fixed. `--times 50` tries more timings.',
     );
-    return undefined;
+    return;
   }
   const next = [
     'npx --no assay prove-fix',
     quote(loaded.kind === 'run' ? loaded.folder.path : loaded.file),
     ...loaded.flags,
   ];
-  const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
-  const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared && !tried?.leavesDoubt;
   // The user may have edited the schedule instead.
   const subject = isChanged(loaded, again) ? 'That' : 'If the program has changed, that';
   const worth = speaksForFix
     ? `${subject} suggests that the bug is fixed. To confirm the fix`
     : 'That does not prove a fix. To prove a fix';
   session.print(`${worth}: ${next.join(' ')}`);
-  if (schedule && !tried && isChanged(loaded, again))
+  if (loaded.options.schedule && tries === 0 && isChanged(loaded, again))
     session.print('`--times 6` also tries the schedule with slightly different timing.');
-  return undefined;
 }
 
 /** The run's schedule, or else the faults and operations of its history. */
@@ -103,56 +115,84 @@ async function stepsTo({ loaded: { options, folder }, failure }: LostFailure): P
 }
 
 interface Tried {
-  /** The run that shows the failure. */
-  readonly found?: RunRecord;
-  /** Whether a try had another violation, or the user ended them. */
-  readonly leavesDoubt: boolean;
+  /** The attempts, from the replay itself on. */
+  readonly made: readonly PlayedTry[];
+  /** The run that has the verdict of all. */
+  readonly shown: RunRecord;
 }
 
-async function tryNearby(
-  run: ScheduledRun,
-  { loaded: { catalogue }, failure, tries }: LostFailure,
-  store: ResultsStore,
-  session: Session,
-): Promise<Tried> {
-  /** The first run of each other violation, by its name. */
-  const others = new Map<string, RunRecord>();
-  const { played: made } = await withProgress(session, (signal, view) =>
-    measure(run, {
-      mostTries: tries,
-      from: 1,
-      timings: closest,
-      async play(options, _, number) {
-        if (signal.aborted) return undefined;
-        view.show(`attempt ${number} of ${tries} with different timing`);
-        const tried = await playTry(options, failure, { catalogue, store, signal });
-        const { outcome, other, record } = tried;
-        if (other && !others.has(nameOf(other))) others.set(nameOf(other), record);
-        else if (outcome !== 'failed') deleteResult(store, record.id);
-        return signal.aborted && record.error && outcome !== 'failed' ? undefined : tried;
-      },
-    }),
-  );
-  for (const [name, { replay, archive }] of others)
+async function tryNearby(run: ScheduledRun, lost: LostFailure, store: ResultsStore, session: Session): Promise<Tried> {
+  const { failure, first, tries } = lost;
+  const { made, runs } = await playNearby(run, lost, store, session);
+  const found = made.find(({ outcome }) => outcome === 'failed')?.record;
+  const own = (made[0] ?? first).record;
+  const shown =
+    found ??
+    decidingRun(
+      [own],
+      [first, ...runs].map(({ record }) => record),
+    ) ??
+    own;
+  const others = [
+    ...groupBy(
+      runs.flatMap(({ other, record }) => (other ? { other, record } : [])),
+      ({ other }) => nameOf(other),
+    ),
+  ];
+  const kept = [shown, ...others.map(([, alike]) => alike[0]?.record)];
+  for (const { record } of runs) if (!kept.includes(record)) deleteResult(store, record.id);
+  for (const [name, alike] of others) {
+    const { replay, archive } = alike[0]?.record ?? {};
     session.print(
-      pc.yellow(
+      pc.red(
         `With slightly different timing, there is another violation, ${name}: ${replay}${archive ? ` --trust\n${NOT_THE_PACKED}` : ''}`,
       ),
     );
-  const found = made.find(({ outcome }) => outcome === 'failed')?.record;
-  if (found) {
-    session.print(
-      pc.red(`\nWith slightly different timing (attempt ${made.length} of ${tries}), the failure is still there:`),
-    );
-    printRun(found, store.open(found.id), session);
-    session.exitCode = exitCodeOfRun(found);
-    return { found, leavesDoubt: false };
   }
+  if (found) {
+    const how =
+      made.length > 1
+        ? `With slightly different timing (attempt ${made.length - 1} of ${tries})`
+        : 'At a nearby function or lock';
+    session.print(pc.red(`\n${how}, the failure is still there:`));
+  } else if (tries > 0) session.print(describeNearby(made.slice(1), others.length > 0 ? failure.rule : 'violation'));
+  if (shown.verdict !== first.record.verdict) printRun(shown, store.open(shown.id), session);
+  return { made, shown };
+}
+
+/** Returns the attempts, and the further runs that they have stored. */
+async function playNearby(
+  run: ScheduledRun,
+  { loaded: { catalogue }, failure, first, tries }: LostFailure,
+  store: ResultsStore,
+  session: Session,
+): Promise<Record<'made' | 'runs', readonly PlayedTry[]>> {
+  const locations = new MovedLocations();
+  const runs: PlayedTry[] = [];
+  const { played } = await withProgress(session, (signal, view) =>
+    measure(run, {
+      mostTries: 1 + tries,
+      timings: closest,
+      play: (timed, _, number) =>
+        locations.attempt(timed, async (options, where) => {
+          if (options === run) return first;
+          if (signal.aborted) return undefined;
+          view.show(`${number > 0 ? `attempt ${number} of ${tries} with different timing` : 'replaying'}${where}`);
+          const tried = await playTry(options, failure, { catalogue, store, signal });
+          const { id, error, verdict } = tried.record;
+          if (signal.aborted && error && verdict !== 'invalid') return void deleteResult(store, id);
+          runs.push(tried);
+          return tried;
+        }),
+    }),
+  );
+  return { made: played, runs };
+}
+
+function describeNearby(made: readonly PlayedTry[], what: string): string {
   const unknown = made.filter(({ record }) => record.verdict === 'unknown').length;
   const unjudged = unknown > 0 ? `, of which ${unknown} ended without a verdict` : '';
   const reached = made.filter(({ outcome }) => outcome === 'passed').length;
   const reach = reached < made.length ? ` ${count(reached, 'run')} reached the situation that triggered the bug.` : '';
-  const what = others.size > 0 ? failure.rule : 'violation';
-  session.print(`No ${what} in ${count(made.length, 'run')} with slightly different timing${unjudged}.${reach}`);
-  return { leavesDoubt: others.size > 0 || made.length < tries };
+  return `No ${what} in ${count(made.length, 'run')} with slightly different timing${unjudged}.${reach}`;
 }

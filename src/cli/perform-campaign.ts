@@ -1,9 +1,10 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { openBugFolder } from '../campaign/bugs/enter-night.js';
+import { openBugFolder } from '../campaign/bugs/open-folder.js';
 import type { Campaign } from '../campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../campaign/environment.js';
 import { defaultJobs } from '../campaign/pool/default-jobs.js';
+import type { System } from '../core/contracts/system.js';
 import { count, grouped } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { plainWords } from '../core/kernel/plain-words.js';
@@ -60,7 +61,8 @@ export async function performCampaign(
   const flags = command.opts<CampaignFlags>();
   const { results, shard, known, verbose } = flags;
   const { budgetMs, failFast, jobs, kept: keptLimits } = limitsOf(flags, earlier);
-  const bugs = system === undefined ? undefined : await bugsOf(flags, system, earlier);
+  const bugs =
+    system === undefined ? undefined : await bugsOf(flags, catalogue.systems.get(system) ?? { name: system }, earlier);
   const summary = new CampaignSummary(session, (campaign) =>
     printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
   );
@@ -164,7 +166,7 @@ export async function performCampaign(
 /** @throws AssayError before the campaign begins, if its folder of bugs is of no use */
 async function bugsOf(
   flags: CampaignFlags,
-  system: string,
+  system: Pick<System, 'name' | 'formerNames'>,
   earlier: CampaignRecord | undefined,
 ): Promise<BugFolder | undefined> {
   const { bugs: path = earlier?.bugs?.folder, shard = earlier?.shard } = flags;

@@ -35,7 +35,7 @@ export async function performReplays(
     store,
     session,
   }: { readonly catalogue: Catalogue; readonly store: ResultsStore; readonly session: Session },
-): Promise<void> {
+): Promise<readonly Replay[]> {
   await planRun(options, catalogue);
   const isSideBySide = mostlyWaits(traitsOf(options.backend, catalogue));
   const pace = isSideBySide ? 'side by side' : 'one after the other';
@@ -75,6 +75,7 @@ export async function performReplays(
   if (otherRuns > 0) session.print(`${count(otherRuns, 'other replay')} showed another violation: ${names}.`);
   session.printJson({ ...shown, cameBack });
   session.exitCode = exitCodeOfRun(shown);
+  return played;
 }
 
 /** One replay that cannot start must not hide what the others show. */

@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { NeedsContainer } from '../backends/needs-container.js';
 import { runWith } from '../campaign/bugs/given-options.js';
+import { adviceOnRenaming, asBugsOf } from '../campaign/bugs/open-folder.js';
 import { replayBugs } from '../campaign/bugs/replay-bugs.js';
 import { symptomOf } from '../campaign/bugs/symptoms.js';
 import type { BugsToPlay } from '../campaign/environment.js';
@@ -73,16 +74,18 @@ export async function replayForBisect(
 
 async function play(
   name: string,
-  folder: BugsToPlay,
+  stored: BugsToPlay,
   session: Session,
   command: Command,
 ): Promise<{ readonly news: readonly BugNews[]; readonly catalogue: Catalogue }> {
-  const runs = [...folder.schedules.values()];
-  const system = (runs[0] ?? folder.history)?.system ?? '';
-  const plugins = runs.flatMap(({ usersPlugins = [] }) => usersPlugins);
-  const catalogue = await loadPlugins(session, async (all) =>
-    runs.length > 0 ? catalogueFor(name, plugins, all) : all,
-  );
+  let folder = stored;
+  const catalogue = await loadPlugins(session, async (all) => {
+    folder = withPresentName(stored, all);
+    const plugins = [...folder.schedules.values()].flatMap(({ usersPlugins = [] }) => usersPlugins);
+    return folder.schedules.size > 0 ? catalogueFor(name, plugins, all) : all;
+  });
+  const system = systemOf(folder);
+  if (!catalogue.systems.has(system)) session.note(adviceOnRenaming(system));
   const given = givenSystemOptions(command, find('system', system, catalogue.systems));
   const bugs = { ...folder, systemOptions: { ...lastOptionsOf(folder), ...given } };
   const [first] = folder.bugs.flatMap(({ schedules }) => schedules);
@@ -94,6 +97,15 @@ async function play(
     (environment) => replayBugs({ system, command: words.flat().join(' ') }, { ...environment, jobs: 1, bugs }),
   );
   return { news: record.bugs?.news ?? [], catalogue };
+}
+
+function systemOf({ schedules, history }: BugFolder): string {
+  return ([...schedules.values()][0] ?? history)?.system ?? '';
+}
+
+function withPresentName(folder: BugsToPlay, { systems }: Catalogue): BugsToPlay {
+  const renamed = [...systems.values()].find(({ formerNames }) => formerNames?.includes(systemOf(folder)));
+  return renamed ? asBugsOf(renamed, folder) : folder;
 }
 
 /** The system's options of the last night. A bug that was copied out of its folder has those that it was found with. */

@@ -11,6 +11,7 @@ import { refusingDamage } from './faults/file-damage.js';
 import { SyncWatch } from './faults/sync-watch.js';
 import { StatusPoller } from './load/status-poller.js';
 import { isLeaderless, type RunPlan, reportsLeader } from './plan/plan-run.js';
+import { isOfOtherProgram } from './record/setup.js';
 import type { RunContext } from './run-context.js';
 
 /** Longest wait for a first leader; after it, load and faults start without one. */
@@ -96,8 +97,21 @@ export class Testbed {
   get faultContext() {
     const { clock, injector, leader } = this;
     const { nodes, functions } = this.cluster;
-    const { plan, cues, note, signal, roles } = this.run;
-    return { clock, injector, leader, nodes, functions, cues, note, signal, roles, leaderless: isLeaderless(plan) };
+    const { plan, cues, note, signal, roles, facts } = this.run;
+    const isOtherProgram = isOfOtherProgram(plan.options.schedule, facts);
+    return {
+      isOtherProgram,
+      clock,
+      injector,
+      leader,
+      nodes,
+      functions,
+      cues,
+      note,
+      signal,
+      roles,
+      leaderless: isLeaderless(plan),
+    };
   }
 
   enterSetup(): void {

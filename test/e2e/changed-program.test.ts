@@ -133,7 +133,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect((await assay('replay', 'latest', '--times', '1')).exitCode).toBe(1);
   });
 
-  inTurn(it)('keeps the exit code of its replay, unless tries are asked for and show the same failure', async () => {
+  inTurn(it)('keeps the exit code of its replay, unless tries are asked for and show a violation', async () => {
     const { schedule } = await readScheduleFile(join(folder, 'timed.json'));
     const slower = { systemOptions: { ...stored.systemOptions, delay: '1000' } };
     write('slower.json', schedule, slower);
@@ -143,10 +143,8 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
 
     write('other.json', { ...schedule, shows: { rule: 'crash', checker: 'crashes' } }, slower);
     const { stdout, exitCode } = await assay('replay', 'other.json', '--times', '6');
-    expect(stdout).toMatch(
-      /there is another violation, .*: npx --no assay replay .*No crash in 5 runs.*does not prove a fix/s,
-    );
-    expect(exitCode).toBe(plain.exitCode);
+    expect(stdout).toMatch(/there is another violation, .*: npx --no assay replay .*No crash in 5 runs/s);
+    expect(exitCode).toBe(1);
   });
 
   inTurn(it)('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {
@@ -170,7 +168,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
         /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
       );
       expect(fixed.stdout).toMatch(
-        /lost-write is gone, with a confidence of 99.* Before the change, the failure occurred in/,
+        /lost-write is gone\..* That rules out a tenth of the old rate\. Before the change, the failure occurred in/,
       );
       expect(fixed.exitCode).toBe(0);
       const slower = await prove('--delay', '3000');

@@ -1,12 +1,13 @@
 import type { Verdict } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import type { BugFolder } from '../../results/store/bug-folder.js';
+import { BUG_FILES, type BugFolder } from '../../results/store/bug-folder.js';
 import {
   acceptedFor,
   BUG_STATES,
   type Bug,
   type BugMoment,
   type BugNews,
+  type BugReplay,
   type BugSchedule,
   type BugState,
   type BugsState,
@@ -64,7 +65,14 @@ function splitOff(entry: Entry, entries: readonly Entry[]): Entry[] {
   const gone = bug.schedules.filter((each) => !left.some(({ shows }) => isSimilar(shows, each.shows)));
   if (!gone[0]) return [];
   bug.schedules = bug.schedules.filter((each) => !gone.includes(each));
-  const part = { ...bug, name: nameFor(gone[0], entries), reason: undefined, splitFrom: bug.name, schedules: gone };
+  const part = {
+    ...bug,
+    name: nameFor(gone[0], entries),
+    reason: undefined,
+    confirmation: undefined,
+    splitFrom: bug.name,
+    schedules: gone,
+  };
   const own = replays.filter(({ file }) => gone.some((each) => each.file === file));
   return [{ bug: part, replays: own, found: [], assumed: [] }];
 }
@@ -105,10 +113,12 @@ function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly
     );
     bug.lastWithout = night && { at: night.at, commit: night.commit };
     bug.fixed = undefined;
-    for (const schedule of bug.schedules) schedule.clean = undefined;
+    for (const schedule of bug.schedules)
+      Object.assign(schedule, { clean: undefined }, entry.replays.find(({ file }) => file === schedule.file)?.told);
   }
   if (occurs(entry)) {
     bug.lastSeen = now;
+    bug.lapsedConfirmation = bug.confirmation;
     // These stay clean on a build that has the bug, so their rate no longer holds.
     for (const schedule of bug.schedules.filter((each) => conclusionOf(each, entry) === 'gone'))
       Object.assign(schedule, { rate: undefined, clean: undefined });
@@ -117,7 +127,7 @@ function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly
 }
 
 function newsOf(entry: Entry, notes: string[]): BugNews {
-  const { lapsedReason: _, ...bug } = entry.bug;
+  const { lapsedReason: _, lapsedConfirmation: __, confirmation: ___, ...bug } = entry.bug;
   const failed = entry.replays.filter(({ conclusion }) => conclusion === 'occurs');
   const isListed =
     bug.state === 'open' && entry.found.length + entry.assumed.length === 0 && failed.every(({ knownAs }) => knownAs);
@@ -127,10 +137,18 @@ function newsOf(entry: Entry, notes: string[]): BugNews {
     notes.push(
       'This bug is no longer accepted as known, because it seemed fixed in an earlier campaign. To accept the bug again, write a new reason.',
     );
-  const [shown] = [...failed, ...entry.found.map(({ runId, examined }) => ({ runId, file: examined?.schedule.file }))];
+  const found = entry.found.map(({ runId, examined }) => ({
+    runId,
+    file: examined?.schedule.file,
+    told: examined?.schedule,
+  }));
+  const [shown] = [...failed, ...found];
   const schedules = bug.schedules.toSorted(
     (left, right) => Number(right.file === shown?.file) - Number(left.file === shown?.file),
   );
+  // The stored story may have the lines and times of another build.
+  if (schedules[0] && shown?.told)
+    schedules[0] = { ...schedules[0], headline: shown.told.headline, story: shown.told.story };
   return { ...bug, schedules, reason, verdict, notes, runId: shown?.runId };
 }
 
@@ -147,6 +165,10 @@ function notesOf(entry: Entry): string[] {
         : 'The schedules of this bug were not replayed.'),
     isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
     !occurs(entry) && doubts.length > 0 && `A schedule is undecided, because ${enumerated(doubts)}.`,
+    ...(occurs(entry) ? [] : (weakest(replays)?.notes ?? [])),
+    !occurs(entry) &&
+      replays.some(({ needsConfirmation }) => needsConfirmation) &&
+      `If the bug is really fixed, confirm that once: describe the fix in ${bug.confirmation ? 'a new ' : ''}${BUG_FILES.confirmation} in the bug's folder.`,
     unshrunk > 0 &&
       `The campaign did not shrink ${count(unshrunk, 'other violation')} that looked like this bug (one run can have several violations).`,
     occurs(entry) &&
@@ -156,6 +178,13 @@ function notesOf(entry: Entry): string[] {
       !bug.schedules.some(canProve) &&
       'The bug reproduces too rarely with other timings, so replays cannot yet show that it is fixed.',
   ].filter((note) => typeof note === 'string');
+}
+
+/** The replay that shows least: one that is undecided, or else the one with the fewest passes. */
+function weakest(replays: readonly BugReplay[]): BugReplay | undefined {
+  const passes = ({ conclusion, clean }: BugReplay): number =>
+    conclusion === 'gone' && clean ? clean.reached + clean.diverted : 0;
+  return replays.filter(({ notes }) => notes?.length).sort((left, right) => passes(left) - passes(right))[0];
 }
 
 /** Whether two entries came in the same night or break the same rule, were fixed since, and neither has occurred while the other was fixed. */

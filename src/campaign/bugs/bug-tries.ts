@@ -1,12 +1,14 @@
 import { hash32 } from '../../core/kernel/hash.js';
 import type { Symptom } from '../../results/store/bugs.js';
+import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import type { Try } from '../../results/store/strategy-states.js';
 import { type Failure, nameOf, sameFailure } from '../../results/verdict/failure.js';
 import { type Build, triesOf } from '../changed/builds.js';
 import { measure } from '../changed/measure.js';
+import { MovedLocations } from '../changed/moved-locations.js';
 import { closest, independent } from '../changed/nearby.js';
+import type { WatchedTry } from '../changed/one-try.js';
 import { limitsFor, requestOfTry } from '../changed/try-request.js';
 import type { CampaignEnvironment } from '../environment.js';
 import type { RunRequest } from '../run-request.js';
@@ -27,7 +29,7 @@ export interface TrySettings extends Pick<CampaignEnvironment, 'catalogue' | 'si
   readonly otherRules?: readonly Failure[];
   /** Default: no run is stored. */
   readonly keeps?: () => RunRequest['keeps'];
-  readonly onRun?: (run: RunSummary, tried: Try) => void;
+  readonly onRun?: (run: RunSummary, tried: WatchedTry) => void;
 }
 
 /** So many tries without a fault must be clean before a failure is said to need it. */
@@ -42,6 +44,9 @@ export class BugTries implements Build {
   readonly mostTries: number;
   /** Whether a try was left out or cut off for lack of time. */
   isCutShort = false;
+  /** The attempts so far. One may have several runs. */
+  readonly made: WatchedTry[] = [];
+  private readonly locations = new MovedLocations();
 
   constructor(
     readonly run: ScheduledRun,
@@ -53,8 +58,14 @@ export class BugTries implements Build {
   }
 
   readonly play: Build['play'] = async (options, { kind = 'other', number }) => {
-    const { perform, leftMs, signal, keeps, onRun, label } = this.settings;
-    const title = `${label}: ${nameOf(this.failure)}, ${number === 0 ? 'its own timing' : `${kind} timing ${number % TIMINGS_OF_LABEL}`}`;
+    const title = `${this.settings.label}: ${nameOf(this.failure)}, ${number === 0 ? 'its own timing' : `${kind} timing ${number % TIMINGS_OF_LABEL}`}`;
+    const tried = await this.locations.attempt(options, (own, where) => this.playRun(own, title + where));
+    if (tried) this.made.push(tried);
+    return tried;
+  };
+
+  private async playRun(options: RunOptions, title: string): Promise<WatchedTry | undefined> {
+    const { perform, leftMs, signal, keeps, onRun } = this.settings;
     const request = { ...requestOfTry(this.failure, options, title), keeps: keeps?.() ?? 'never' };
     const run = signal.aborted || leftMs() <= 0 ? undefined : await perform(request, leftMs);
     this.isCutShort = !run || isInterrupted(run);
@@ -62,7 +73,7 @@ export class BugTries implements Build {
     const tried = outcomeOf(run, this.failure, this.settings.otherRules);
     onRun?.(run, tried);
     return tried;
-  };
+  }
 
   /** Whether the schedule fails with the timing that it was stored with. */
   async failsAsStored(): Promise<boolean> {
@@ -88,7 +99,11 @@ export class BugTries implements Build {
   }
 }
 
-function outcomeOf({ tried, headline, counts }: RunSummary, wanted: Wanted, otherRules?: readonly Failure[]): Try {
+function outcomeOf(
+  { tried, headline, counts }: RunSummary,
+  wanted: Wanted,
+  otherRules?: readonly Failure[],
+): WatchedTry {
   if (!tried) return { outcome: 'missed', why: headline };
   const { outcome, other } = tried;
   const isOwn = other && hasSameCheck(other, wanted) && otherRules?.some((each) => sameFailure(each, other)) !== false;

@@ -1,8 +1,7 @@
-import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { workOf } from '../../results/report/campaign/sum-counts.js';
-import { BUGS_COPY, type BugFolder, readBugFolder, writeBugFolder } from '../../results/store/bug-folder.js';
+import { BUGS_COPY, type BugFolder, pathOfBug, writeBugFolder } from '../../results/store/bug-folder.js';
 import type { BugReplay, BugsState, Night } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
@@ -11,17 +10,9 @@ import { replayFileCommand } from '../../run/record/replay-command.js';
 import { afterNight } from './after-night.js';
 import { bisectCommand } from './git.js';
 import { givenOptionsOf } from './given-options.js';
+import { openBugFolder } from './open-folder.js';
 
 const MOST_NIGHTS = 90;
-
-/** @throws AssayError if the folder is damaged, or has the bugs of another system */
-export async function openBugFolder(path: string, system: string): Promise<BugFolder> {
-  const folder = await readBugFolder(path);
-  const other = [folder.history, ...folder.schedules.values()].find((each) => each && each.system !== system);
-  if (!other) return folder;
-  const message = `${path} has the bugs of ${other.system}, not of ${system}`;
-  throw new AssayError('bad-argument', message, 'Use a separate --bugs folder for each system.');
-}
 
 /**
  * Writes what a whole campaign has shown into its folder of bugs, and the news into `state`. The campaign's own folder
@@ -32,7 +23,7 @@ export async function openBugFolder(path: string, system: string): Promise<BugFo
  */
 export async function enterNight(own: RunFolder, state: BugsState, judged: () => CampaignRecord): Promise<void> {
   // Another campaign or the user may have changed the folder since this campaign began.
-  const before = await openBugFolder(state.folder, judged().system);
+  const before = await openBugFolder(state.folder, { name: judged().system, formerNames: state.formerNames });
   requireFit(before, state);
   const { bugs, ...told } = afterNight(before, state);
   Object.assign(state, told);
@@ -56,11 +47,11 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
   const history = { system: record.system, systemOptions: givenOptionsOf(record), traces: record.hunt?.traces, nights };
   const copy = own.file(BUGS_COPY);
   for (const news of state.news.filter(({ verdict }) => verdict === 'invalid')) {
-    news.replay = replayFileCommand(join(state.folder, news.name));
-    news.bisect = bisectCommand(news, replayFileCommand(join(copy, news.name)), history.systemOptions);
+    news.replay = replayFileCommand(pathOfBug(state.folder, news));
+    news.bisect = bisectCommand(news, replayFileCommand(pathOfBug(copy, news)), history.systemOptions);
   }
   try {
-    writeBugFolder({ path: state.folder, bugs, schedules, history });
+    writeBugFolder({ ...before, bugs, schedules, history });
     state.nights = nights;
   } finally {
     if (state.news.some(({ fixed }) => !fixed)) writeBugFolder({ path: copy, bugs, schedules, history });
@@ -76,7 +67,10 @@ export async function sumOfBugs(
   if (!states[0] && path)
     throw new AssayError('bad-argument', 'the shards ran without --bugs', 'Pass --bugs to each shard too.');
   if (!states[0] || !parts[0]) return undefined;
-  const folder = await openBugFolder(path ?? states[0].folder, parts[0].system);
+  const folder = await openBugFolder(path ?? states[0].folder, {
+    name: parts[0].system,
+    formerNames: states[0].formerNames,
+  });
   const entered = states.find(({ at }) => folder.history?.nights.some((night) => night.at === at));
   const rank = ({ conclusion }: BugReplay) => ['occurs', 'gone', 'passed', 'undecided'].indexOf(conclusion);
   const replays = states

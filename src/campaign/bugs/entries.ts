@@ -1,4 +1,5 @@
 // Decides to which entry a failure belongs. README.md has the rules, and the reasons for them.
+
 import {
   acceptedFor,
   type Bug,
@@ -9,9 +10,10 @@ import {
   type Symptom,
   symptomsOf,
 } from '../../results/store/bugs.js';
+import { sameFailure } from '../../results/verdict/failure.js';
 import { looksLike } from './occurrences.js';
 import { isWeak, shareOf } from './rates.js';
-import { covers, hasSameCheck, hasSameNeed, isLike, isNoWorse, isSimilar, metBy } from './symptoms.js';
+import { covers, hasSameCheck, hasSameNeed, isLike, isNoWorse, isSimilar, mayCause, metBy } from './symptoms.js';
 
 const MOST_SCHEDULES = 4;
 
@@ -36,15 +38,22 @@ export function sortIntoEntries(
     if (bug.fixed?.at === now.at) bug.fixed = undefined;
     const own = bug.schedules.flatMap((schedule) => {
       const replay = replays.find(({ file }) => file === schedule.file);
-      if (replay) Object.assign(schedule, { rate: replay.rate, clean: replay.clean });
-      return replay ?? [];
+      if (!replay) return [];
+      const { rate, clean, failedOn, hiddenBy } = replay;
+      Object.assign(schedule, { rate, clean, failedOn, hiddenBy });
+      return replay;
     });
     return { bug, replays: own, found: [], assumed: [] };
   });
+  const accepted = entries.flatMap(({ bug }) => (acceptedFor(bug) ? symptomsOf(bug) : []));
   for (const occurrence of occurrences) {
     if (!occurrence.examined) continue;
     const schedule = structuredClone(occurrence.examined.schedule);
-    const owner = ownerOf(occurrence, schedule, entries);
+    // Its run may have had an accepted bug too. A replay must not take that for this one.
+    schedule.alsoShows = schedule.alsoShows.filter(
+      (own) => !accepted.some((each) => sameFailure(each, own) && mayCause(each, own)),
+    );
+    const owner = ownerOf(occurrence, schedule, entries, accepted);
     if (owner) {
       add(schedule, owner);
       owner.found.push(occurrence);
@@ -100,21 +109,24 @@ function explains(entry: Entry, occurrence: Occurrence): boolean {
   return isAlike && (occurrence.isKnown ? mayOccur : found.some(isTwin));
 }
 
+/** @param accepted the symptoms of the accepted bugs */
 function ownerOf(
   { failure, tryOf }: Occurrence,
   { shows, alsoShows, build, isUnshrunk }: BugSchedule,
   entries: readonly Entry[],
+  accepted: readonly Symptom[],
 ): Entry | undefined {
   const has = ({ bug }: Entry, holds: (symptom: Symptom) => boolean) => symptomsOf(bug).some(holds);
   const isSame = (entry: Entry): boolean => {
     const isAccepted = acceptedFor(entry.bug) !== undefined;
+    const admits = (symptom: Symptom) => !isAccepted || [shows, failure].every((seen) => isNoWorse(symptom, seen));
     // Nobody knew which of its faults such a schedule needs.
     const isShrunkFrom = (each: BugSchedule) =>
       each.isUnshrunk &&
       isLike(each.shows, shows) &&
+      admits(each.shows) &&
       (each.file === tryOf || (!isAccepted && shows.needs.every((need) => each.shows.needs.includes(need))));
-    const isCoveredBy = (symptom: Symptom) =>
-      covers(symptom, shows) && (!isAccepted || [shows, failure].every((seen) => isNoWorse(symptom, seen)));
+    const isCoveredBy = (symptom: Symptom) => covers(symptom, shows) && admits(symptom);
     return has(entry, isCoveredBy) || entry.bug.schedules.some(isShrunkFrom);
   };
   const isAlike = (entry: Entry) =>
@@ -123,13 +135,19 @@ function ownerOf(
     (isUnshrunk || entry.bug.fixed !== undefined || entry.bug.schedules.some((each) => each.build === build)) &&
     has(entry, (symptom) => hasSameCheck(symptom, shows) || (!isUnshrunk && hasSameNeed(symptom, shows)));
   // A reason covers only what the user saw when they gave it.
-  const unaccepted = entries.filter(({ bug }) => !acceptedFor(bug));
+  // And a guess must not put a schedule that may fail because of an accepted bug together with those of another bug.
+  const mayBeAccepted = (symptom: Symptom) => accepted.some((each) => mayCause(each, symptom));
+  const unaccepted = entries.filter(
+    ({ bug }) => !acceptedFor(bug) && bug.schedules.some((each) => mayBeAccepted(each.shows) === mayBeAccepted(shows)),
+  );
   const failing = unaccepted.filter(occurs);
   // If its own schedules have stopped failing, a related rule is more likely another bug.
   const mayBeBack = (entry: Entry) =>
     !(entry.bug.fixed || isCleared(entry)) || has(entry, ({ rule }) => rule === shows.rule);
   const open = entries.filter((entry) => !entry.bug.fixed && mayBeBack(entry));
   return (
+    entries.find((entry) => entry.bug.schedules.some(({ file }) => file === tryOf) && occurs(entry) && isSame(entry)) ??
+    open.find((entry) => acceptedFor(entry.bug) && isSame(entry)) ??
     entries.filter(occurs).find(isSame) ??
     failing.find(isAlike) ??
     open.find(isSame) ??

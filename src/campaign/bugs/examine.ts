@@ -3,9 +3,10 @@ import type { BugSchedule, Occurrence } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
-import { type Failure, failureIn, findingOf, sameFailure } from '../../results/verdict/failure.js';
-import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
+import { type Failure, failureIn, sameFailure } from '../../results/verdict/failure.js';
+import { findingsOf } from '../../results/verdict/findings.js';
 import { withSteps } from '../changed/decisive-moment.js';
+import { toldBy } from '../changed/one-try.js';
 import type { TaskSettings } from '../ledgers/shrink-queue.js';
 import { attempt, readFailingRun } from '../shrink/attempt.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
@@ -120,15 +121,12 @@ async function unshrunk(
 
 function examinedOf(run: RunRecord, options: ScheduledRun, failure: Failure, { record }: ExaminingSettings): Examined {
   const given = givenOptionsOf(record);
-  const finding = findingOf(run.checks, failure);
-  const anomaly = finding?.anomaly;
   const others = findingsOf(run.checks)
     .map(failureIn)
     .filter((other) => !sameFailure(failure, other));
   const schedule: BugSchedule = {
     file: `${hashOf(scheduleText(options))}.schedule.json`,
-    headline: finding ? describeFinding(finding) : (run.narrative[0] ?? failure.rule),
-    story: [...(run.story ?? anomaly?.brief ?? anomaly?.story ?? [])],
+    ...toldBy(run, failure),
     shows: symptomOf(failure, options.schedule.faults),
     alsoShows: others.map((other) => symptomOf(other, options.schedule.faults)),
     given: Object.keys(given),

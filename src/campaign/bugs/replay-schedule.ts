@@ -1,9 +1,21 @@
 import { count } from '../../core/kernel/count.js';
 import type { BugReplay, BugSchedule } from '../../results/store/bugs.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import type { Try } from '../../results/store/strategy-states.js';
-import { measureNew, measureOld, NO_TRIES, triesOf } from '../changed/builds.js';
-import { LEAST_CLEAN, lacking, type Measurement, measurementOf } from '../changed/measurement.js';
+import type { Setup } from '../../results/store/setup.js';
+import { inAll, measureNew, measureOld, NO_TRIES, triesOf } from '../changed/builds.js';
+import { type Changes, changesBetween, describeChanges } from '../changed/changes.js';
+import { describeBound } from '../changed/clean-runs.js';
+import { concludeFix } from '../changed/conclusion.js';
+import {
+  type Before,
+  LEAST_CLEAN,
+  type Measurement,
+  measurementOf,
+  missingPasses,
+  passesOf,
+} from '../changed/measurement.js';
+import { describeMoved } from '../changed/moved-locations.js';
+import type { WatchedTry } from '../changed/one-try.js';
 import { limitsFor } from '../changed/try-request.js';
 import { BugTries, type TrySettings } from './bug-tries.js';
 import { canProve, shareOf, withTries } from './rates.js';
@@ -17,23 +29,36 @@ const REGRESSION = { missed: 0.05, least: 2, most: 4 } as const;
  */
 export type Question = 'fix' | 'return' | 'commit';
 
+export interface ReplaySettings extends TrySettings {
+  /** The setup with which the schedule was found. */
+  readonly firstFailedOn?: Setup;
+  /** Whether the user has said that a change of the configuration is the fix. */
+  readonly isConfirmed?: boolean;
+}
+
 /** Plays one schedule of a bug: first as it is stored, and later with other timings. */
 export class ScheduleReplay {
   readonly result: BugReplay;
   private readonly tries: BugTries;
   /** Its tries are neither counted nor stored. */
   private readonly aside: BugTries;
-  private lastMiss: string | undefined;
-  private hasPlayed = false;
 
   constructor(
     private readonly schedule: BugSchedule,
     run: ScheduledRun,
     private readonly question: Question,
-    private readonly settings: TrySettings,
+    private readonly settings: ReplaySettings,
   ) {
-    const { file, rate, clean, shows } = schedule;
-    this.result = { file, conclusion: 'undecided', tries: 0, rate, clean: question === 'commit' ? undefined : clean };
+    const { file, rate, clean, shows, failedOn, hiddenBy } = schedule;
+    this.result = {
+      file,
+      conclusion: 'undecided',
+      tries: 0,
+      rate,
+      failedOn,
+      hiddenBy,
+      clean: question === 'commit' ? undefined : clean,
+    };
     this.aside = new BugTries(run, shows, { ...settings, label: `${settings.label}, again`, onRun() {} });
     this.tries = new BugTries(run, shows, {
       ...settings,
@@ -69,11 +94,14 @@ export class ScheduleReplay {
     return this.result.conclusion === 'occurs';
   }
 
-  private count({ outcome, why }: Try, runId: string | undefined): void {
+  private count({ outcome, setup, told }: WatchedTry, runId: string | undefined): void {
     this.result.tries++;
-    this.hasPlayed ||= outcome !== 'missed';
-    this.lastMiss = why ?? this.lastMiss;
-    if (outcome === 'failed') Object.assign(this.result, { conclusion: 'occurs', runId });
+    if (outcome !== 'failed') return;
+    Object.assign(this.result, { conclusion: 'occurs', runId, told, failedOn: setup, hiddenBy: undefined });
+  }
+
+  private lastMiss(): string | undefined {
+    return this.tries.made.findLast(({ why }) => why)?.why;
   }
 
   private async checkFix(): Promise<void> {
@@ -83,8 +111,8 @@ export class ScheduleReplay {
     await triesOf(this.tries.run, this.tries, { mostTries: Math.min(most, Math.max(least, wanted)) });
     if (this.occurs()) return;
     // A fix may itself keep the tries from the decisive moment, so they need only have had their faults.
-    if (this.hasPlayed) this.result.conclusion = 'passed';
-    else this.result.why = this.lastMiss;
+    if (this.tries.made.some(({ outcome }) => outcome !== 'missed')) this.result.conclusion = 'passed';
+    else this.result.why = this.lastMiss();
   }
 
   private async lookForFix(): Promise<void> {
@@ -96,19 +124,46 @@ export class ScheduleReplay {
     const own: Measurement = before
       ? await measureNew(tries.run, { ...tries, mostTries: limits.new }, before, 1, clean)
       : measurementOf(await triesOf(tries.run, tries, { mostTries: LEAST_CLEAN }));
-    if (this.occurs()) {
-      // So the clean tries were luck.
-      result.rate = withTries(rate, clean, own);
-      return;
-    }
-    const sum = (name: keyof typeof clean) => clean[name] + own[name];
-    result.clean = { reached: sum('reached'), diverted: sum('diverted'), wide: sum('wide') };
-    const missing = before && Math.min(...Object.values(lacking(result.clean, before)));
-    if (missing === 0 && this.hasPlayed) result.conclusion = 'gone';
-    else if (missing === undefined)
-      result.why = 'it failed too rarely with other timings, so its replays may have passed by chance';
-    else if (tries.isCutShort) result.why = `time ran out, and confirming a fix needs ${count(missing, 'more replay')}`;
-    else
-      result.why = `too few replays reached the situation that triggered the bug${this.lastMiss ? `: ${this.lastMiss}` : ''}`;
+    // After a failure, the clean tries were luck.
+    if (this.occurs()) result.rate = withTries(rate, clean, own);
+    else this.conclude(inAll(own, 1, clean), before);
+  }
+
+  private conclude(clean: typeof NO_TRIES, before: Before | undefined): void {
+    const { result, tries } = this;
+    const missing = before && missingPasses(clean, before);
+    const changes = this.changes();
+    const { conclusion, obstacle, why, hiddenBy } = concludeFix({
+      tries: tries.made,
+      hasEnoughPasses: missing === 0,
+      changes,
+      hiddenBy: result.hiddenBy,
+      // The commit that a bisection looks for may have changed only the configuration.
+      isConfirmed: this.question === 'commit' || this.settings.isConfirmed,
+    });
+    // The passes of a program that has the bug must not count for a later one.
+    const isBuggy = changes?.program === 'same' && !this.settings.isConfirmed;
+    Object.assign(result, { conclusion, hiddenBy, clean: obstacle || isBuggy ? undefined : clean });
+    if (obstacle === 'unconfirmed') result.needsConfirmation = true;
+    if (conclusion === 'undecided') result.why = why ?? this.whyTooFew(missing);
+    const bound = conclusion === 'gone' && before ? describeBound(passesOf(clean, before).passes) : undefined;
+    result.notes = [bound, describeMoved(tries.made), describeChanges(changes)].filter((note) => note !== undefined);
+  }
+
+  /** Since the last failure, or since the first if the program of that one is back. */
+  private changes(): Changes | undefined {
+    const now = this.tries.made.findLast(({ outcome, isUnchecked }) => outcome !== 'missed' || isUnchecked)?.setup;
+    const all = [this.schedule.failedOn, this.settings.firstFailedOn].flatMap(
+      (each) => changesBetween(each, now) ?? [],
+    );
+    return all.find(({ program }) => program === 'same') ?? all[0];
+  }
+
+  private whyTooFew(missing: number | undefined): string {
+    if (missing === undefined)
+      return 'it failed too rarely with other timings, so its replays may have passed by chance';
+    if (this.tries.isCutShort) return `time ran out, and confirming a fix needs ${count(missing, 'more replay')}`;
+    const miss = this.lastMiss();
+    return `too few replays reached the situation that triggered the bug${miss ? `: ${miss}` : ''}`;
   }
 }

@@ -59,15 +59,23 @@ export function isLike(wanted: Failure, seen: Failure): boolean {
   return sameFailure(wanted, seen) && (wanted.place !== undefined || seen.place === undefined);
 }
 
-/** Whether a reason for the first also accepts the second. Whoever accepts stale reads has not accepted lost writes. */
+/** Whether a reason for the first also accepts the second. Only lost writes, which are the worst, accept another rule. */
 export function isNoWorse(accepted: Failure, seen: Failure): boolean {
-  return isLike(accepted, seen) && (seen.rule !== 'lost-write' || accepted.rule === seen.rule);
+  return isLike(accepted, seen) && (accepted.rule === 'lost-write' || sameFailure(accepted, seen));
 }
 
 /** Whether the later one is the same violation, and needs no other faults. */
 export function covers(earlier: Symptom, later: Symptom): boolean {
   return (
     isLike(earlier, later) && hasSameNeed(earlier, later) && later.needs.every((need) => earlier.needs.includes(need))
+  );
+}
+
+/** Whether a schedule that shows the second has what the first needs, so that it may fail because of that bug. */
+export function mayCause(bug: Symptom, shown: Symptom): boolean {
+  const [need] = bug.needs;
+  return (
+    hasSameCheck(bug, shown) && (need === undefined ? shown.needs.length === 0 : metBy(shown.needs).includes(need))
   );
 }
 

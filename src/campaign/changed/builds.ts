@@ -1,7 +1,15 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { NumberedTry, Try } from '../../results/store/strategy-states.js';
 import { measure } from './measure.js';
-import { type Before, LEAST_CLEAN, lacking, type Measurement, measurementOf, neededAfter } from './measurement.js';
+import {
+  type Before,
+  LEAST_CLEAN,
+  lacking,
+  type Measurement,
+  measurementOf,
+  neededAfter,
+  passesOf,
+} from './measurement.js';
 import { closest, independent, type Timings, wide } from './nearby.js';
 
 /** What names a try of a run. */
@@ -83,15 +91,7 @@ export async function measureNew(
   parts = 1,
   earlier = NO_TRIES,
 ): Promise<Measurement> {
-  const ofAll = (own: Measurement) => ({
-    reached: earlier.reached + parts * own.reached,
-    diverted: earlier.diverted + parts * own.diverted,
-    wide: earlier.wide + parts * own.wide,
-  });
-  const isHopeless = ({ tries, reached, diverted, wide: paced, others }: Measurement) => {
-    const spoilt = Math.min(tries - reached - diverted - paced, Math.max(0, ...others.map((each) => each.tries)));
-    return spoilt >= MOST_SPOILT || (tries >= MOST_MISSED && reached + diverted + paced === 0);
-  };
+  const ofAll = (own: Measurement) => inAll(own, parts, earlier);
   const { played: needed } = neededAfter(before);
   /** Whether only wide tries are missing, and fewer than it would take to reach the moment often enough. */
   const widens = (own: Measurement) => {
@@ -111,4 +111,39 @@ export async function measureNew(
     isEnough: (own) => own.failed > 0 || ofAll(own).wide >= needed || isHopeless(own),
   });
   return measurementOf([...tries, ...paced], before);
+}
+
+/**
+ * Goes on after {@link measureNew} has found the failure gone, until a tenth of its old rate is ruled out too. The build
+ * must remember the tries that it has played.
+ *
+ * @param paced the clean tries at another pace
+ */
+export async function measureToTenth(
+  run: RunOptions,
+  build: Build,
+  before: Before,
+  paced: number,
+  parts = 1,
+): Promise<void> {
+  await triesOf(run, build, {
+    isEnough(own) {
+      const { passes, forTenth } = passesOf(inAll({ ...own, wide: paced }, parts), before);
+      return own.failed > 0 || passes >= forTenth || own.others.length > 0;
+    },
+  });
+}
+
+/** The clean tries of so many machines that each have made these, and the earlier ones. */
+export function inAll(own: typeof NO_TRIES, parts: number, earlier = NO_TRIES): typeof NO_TRIES {
+  return {
+    reached: earlier.reached + parts * own.reached,
+    diverted: earlier.diverted + parts * own.diverted,
+    wide: earlier.wide + parts * own.wide,
+  };
+}
+
+function isHopeless({ tries, reached, diverted, wide: paced, others }: Measurement): boolean {
+  const spoilt = Math.min(tries - reached - diverted - paced, Math.max(0, ...others.map((each) => each.tries)));
+  return spoilt >= MOST_SPOILT || (tries >= MOST_MISSED && reached + diverted + paced === 0);
 }

@@ -1,8 +1,12 @@
+import { grouped } from '../../core/kernel/count.js';
 import type { ProofState } from '../../results/store/strategy-states.js';
 
 export type FailureRate = ProofState['rate'];
 
-export const CONFIDENCE = 0.99;
+const CONFIDENCE = 0.99;
+
+/** A change may only have made the failure rarer. So a proof goes on until it has ruled out this share of the old rate. */
+const GOAL = 0.1;
 
 /** An upper bound for the search in `cleanRunsNeeded`. No campaign is that long. */
 const MAX_RUNS = 1_000_000;
@@ -21,7 +25,7 @@ export function chanceOfLuck(rate: FailureRate, clean: number): number {
   return chance;
 }
 
-/** The smallest number of clean runs that gives {@link CONFIDENCE} that the failure is gone. */
+/** The smallest number of clean runs that rules out this rate, with {@link CONFIDENCE}. */
 export function cleanRunsNeeded(rate: FailureRate): number {
   let low = 0;
   let high = 1;
@@ -35,9 +39,24 @@ export function cleanRunsNeeded(rate: FailureRate): number {
   return high;
 }
 
-/** The confidence that this chance of luck leaves, rounded down: "99.1 %". */
-export function confidenceOf(luck: number): string {
-  return `${(Math.floor((1 - luck) * 1000) / 10).toFixed(1)} %`;
+/** The number of clean runs that rules out a tenth of this share of failing runs. */
+export function cleanRunsForTenth(share: number): number {
+  return cleanRunsNeeded({ assumed: GOAL * share });
+}
+
+/** "With 99 % confidence, the failure now occurs in less than 44 % of such attempts." That holds whatever the old rate was. */
+export function describeBound(clean: number, noun = 'attempts'): string {
+  const bound = 1 - (1 - CONFIDENCE) ** (1 / clean);
+  const step = 10 ** (Math.floor(Math.log10(bound)) - 1);
+  const roundedUp = percent(step * Math.ceil(bound / step));
+  return `With ${percent(CONFIDENCE)} confidence, the failure now occurs in less than ${roundedUp} of such ${noun}.`;
+}
+
+/** Says whether these clean runs rule out a tenth of the old rate, which takes `wanted` ones. */
+export function describeTenth(clean: number, wanted: number): string {
+  return clean >= wanted
+    ? 'That rules out a tenth of the old rate.'
+    : `That does not yet rule out a tenth of the old rate, which takes ${grouped(wanted - clean)} more.`;
 }
 
 /** Formats a share as a percentage, such as "10 %" or "0.5 %". */

@@ -1,6 +1,6 @@
 import type { Try } from '../../results/store/strategy-states.js';
 import { type Failure, nameOf } from '../../results/verdict/failure.js';
-import { chanceOfLuck, cleanRunsNeeded, type FailureRate } from './clean-runs.js';
+import { cleanRunsForTenth, cleanRunsNeeded, type FailureRate } from './clean-runs.js';
 
 /** How often a failure occurs on a build. */
 export interface Measurement {
@@ -13,7 +13,7 @@ export interface Measurement {
   /** The tries at another pace that had all their faults. */
   readonly wide: number;
   readonly others: readonly { readonly failure: Failure; readonly tries: number }[];
-  /** Only a comparison with the build that had the failure gives `gone`. */
+  /** By the counts alone, in comparison with the build that had the failure. `concludeFix` has the last word. */
   readonly conclusion: 'occurs' | 'gone' | 'undecided';
 }
 
@@ -41,9 +41,7 @@ export function measurementOf(tries: readonly Try[], before?: Before): Measureme
     others: [...others.values()],
   };
   const isGone =
-    before !== undefined &&
-    ('assumed' in before || before.failed > 0) &&
-    Math.min(...Object.values(lacking(counts, before))) === 0;
+    before !== undefined && ('assumed' in before || before.failed > 0) && missingPasses(counts, before) === 0;
   return { ...counts, conclusion: failed > 0 ? 'occurs' : isGone ? 'gone' : 'undecided' };
 }
 
@@ -71,12 +69,24 @@ export function lacking(
   };
 }
 
-/** The probability that a build which still has the failure gives these clean tries. */
-export function luckOf(clean: Measurement, before: Before): number {
-  const { reached, played } = ratesOf(before);
-  return lacking(clean, before).otherCourse === 0
-    ? chanceOfLuck(played, clean.reached + clean.diverted)
-    : chanceOfLuck(reached, clean.reached);
+/** How many clean tries are still missing on the shorter of the two ways. */
+export function missingPasses(clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>, before: Before): number {
+  return Math.min(...Object.values(lacking(clean, before)));
+}
+
+/** The passes that bound the rate of a build, and how many of them rule out a tenth of the old rate. */
+export interface Passes {
+  readonly passes: number;
+  readonly forTenth: number;
+  /** Whether they are all tries that had their faults, and not only those that reached the moment. */
+  readonly isOtherCourse: boolean;
+}
+
+export function passesOf(clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>, before: Before): Passes {
+  const isOtherCourse = lacking(clean, before).otherCourse === 0;
+  const among = ({ reached, diverted }: Omit<Counts, 'failed'>): number => reached + (isOtherCourse ? diverted : 0);
+  const share = 'assumed' in before ? before.assumed : before.failed / among(before);
+  return { passes: among(clean), forTenth: cleanRunsForTenth(share), isOtherCourse };
 }
 
 /** How often the failure occurred among the tries that reached the moment, and among all that had their faults. */

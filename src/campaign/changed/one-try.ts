@@ -1,13 +1,36 @@
+import type { Functions, SeenFunction } from '../../core/ports/functions.js';
+import type { Told } from '../../results/store/bugs.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
+import type { Setup } from '../../results/store/setup.js';
 import type { Try } from '../../results/store/strategy-states.js';
 import { doubtOf } from '../../results/verdict/doubt.js';
-import { type Failure, firstFailureOf, nameOf, sameName, showsFailure } from '../../results/verdict/failure.js';
+import {
+  type Failure,
+  findingOf,
+  firstFailureOf,
+  nameOf,
+  sameName,
+  showsFailure,
+} from '../../results/verdict/failure.js';
+import { describeFinding } from '../../results/verdict/findings.js';
 import { Course } from '../../run/record/course.js';
+import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { compareCourse, type Step, stepsOf } from './decisive-moment.js';
+import { type AwaitedLocation, awaitedLocations } from './moved-locations.js';
+import { whyUnchecked } from './unchecked.js';
 
-export interface PlayedTry extends Try {
+/** A try, and what else its run has shown of the build. */
+export interface WatchedTry extends Try {
+  readonly setup?: Setup;
+  /** Only if the program has changed. */
+  readonly awaited?: readonly AwaitedLocation[] | undefined;
+  /** How this run has shown the failure. */
+  readonly told?: Told | undefined;
+}
+
+export interface PlayedTry extends WatchedTry {
   readonly record: RunRecord;
 }
 
@@ -21,22 +44,60 @@ export async function playTry(
   failure: Failure,
   environment: TrialEnvironment,
 ): Promise<PlayedTry> {
-  const course = new Course();
-  const record = await performTrial(options, {
-    ...environment,
-    onEvent: course.onEvent,
-    onDiskLoss: course.onDiskLoss,
-  });
-  return { ...tryOf(record, course, failure), record };
+  const watch = new TryWatch(options, failure);
+  const record = await performTrial(options, { ...environment, ...watch.listeners });
+  return { ...watch.conclude(record), record };
 }
 
-/** What a run says about a failure that it was to show. */
+/** Follows a run, and tells what it says about a failure that it was to show. */
+export class TryWatch {
+  readonly course = new Course();
+  readonly listeners: Pick<TrialEnvironment, 'onEvent' | 'onDiskLoss' | 'onFunctions'>;
+  private functions: readonly SeenFunction[] | undefined;
+
+  constructor(
+    private readonly options: RunOptions,
+    private readonly failure: Failure,
+  ) {
+    const { onEvent, onDiskLoss } = this.course;
+    const onFunctions = (view: Functions): void => {
+      this.functions = view.all();
+    };
+    this.listeners = { onEvent, onDiskLoss, ...(options.schedule?.faults.some(({ at }) => at) && { onFunctions }) };
+  }
+
+  conclude(record: RunRecord): WatchedTry {
+    const { course, failure, functions } = this;
+    const { schedule } = this.options;
+    const tried = tryOf(record, course, failure);
+    const shown = tried.outcome === 'failed' ? failure : tried.other;
+    const mayHaveMoved = schedule && functions && isOfOtherProgram(schedule, record.facts);
+    return {
+      ...tried,
+      setup: setupOfRun(record, failure),
+      awaited: mayHaveMoved ? awaitedLocations(schedule, course, functions) : undefined,
+      told: shown && toldBy(record, shown),
+    };
+  }
+}
+
+/** The headline and the story of a failure of this run. */
+export function toldBy({ checks, narrative, story }: RunRecord, failure: Failure): Told {
+  const finding = findingOf(checks, failure);
+  return {
+    headline: finding ? describeFinding(finding) : (narrative[0] ?? failure.rule),
+    story: [...(story ?? finding?.anomaly.brief ?? finding?.anomaly.story ?? [])],
+  };
+}
+
 export function tryOf(record: RunRecord, course: Course, failure: Failure): Try {
   if (showsFailure(record, failure)) return { outcome: 'failed' };
   const other = firstFailureOf(record);
   const { schedule } = record.options;
   const unjudged = whyUnjudged(record, course, failure);
   if (unjudged) return { outcome: 'missed', why: unjudged, ...(other && { other }) };
+  const unchecked = whyUnchecked(record, failure, schedule?.failedOn);
+  if (unchecked) return { outcome: 'missed', why: unchecked, isUnchecked: true, ...(other && { other }) };
   const comparison = schedule && compareCourse(stepsFor(schedule), course, schedule.firstLeader !== undefined);
   if (!comparison || (comparison.isReached && !comparison.isCutElsewhere))
     return { outcome: 'passed', ...(other && { other }) };

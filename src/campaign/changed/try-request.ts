@@ -11,8 +11,8 @@ import type { RunRequest } from '../run-request.js';
  * measured. Tries are cheap only for Assay's own nodes in the simulator.
  */
 const LIMITS = {
-  costly: { old: 40, new: 200, assumed: 0.1 },
-  cheap: { old: 1000, new: 5000, assumed: 0.01 },
+  costly: { old: 40, new: 200, toTenth: 1000, assumed: 0.1 },
+  cheap: { old: 1000, new: 5000, toTenth: 5000, assumed: 0.01 },
 } as const;
 
 export function limitsFor(options: RunOptions, { catalogue }: Pick<CampaignEnvironment, 'catalogue'>) {

@@ -1,8 +1,10 @@
+import { lookUp } from '../../core/kernel/maps.js';
 import {
   BUG_REPLAY,
   type Bug,
   type BugSchedule,
   type BugsState,
+  isFixConfirmed,
   type Occurrence,
   symptomsOf,
 } from '../../results/store/bugs.js';
@@ -11,6 +13,7 @@ import { deleteResult } from '../../results/store/clean-results.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { listedFailures } from '../../results/verdict/known.js';
 import { mayBeBug } from '../../results/verdict/unknowns.js';
+import { setupOfSchedule } from '../../run/record/setup.js';
 import { afterNight } from '../bugs/after-night.js';
 import { BugBacklog } from '../bugs/bug-backlog.js';
 import type { Perform } from '../bugs/bug-tries.js';
@@ -62,6 +65,8 @@ export class BugLedger implements Ledger {
       occurrences: wasEntered ? [] : (earlier?.occurrences ?? []),
       news: [],
       unexplained: [],
+      missing: folder.missing ? [...folder.missing] : earlier?.missing,
+      formerNames: environment.catalogue.systems.get(record.system)?.formerNames,
       nights: folder.history?.nights ?? [],
       ...((wasEntered ? earlier?.verdict === 'invalid' : earlier?.wasInvalid) && { wasInvalid: true }),
       verdict: 'unknown',
@@ -157,6 +162,8 @@ export class BugLedger implements Ledger {
     const invalid: RunSummary[] = [];
     const replay = new ScheduleReplay(schedule, options, folder.bisects ? 'commit' : bug.fixed ? 'return' : 'fix', {
       ...{ catalogue, signal, leftMs, perform: this.perform },
+      isConfirmed: isFixConfirmed(bug),
+      firstFailedOn: setupOfSchedule(lookUp(folder.schedules, schedule.file)),
       otherRules: symptomsOf(bug),
       label: `${bug.name}/${schedule.file.replace('.schedule.json', '')}, night ${this.night()}`,
       onRun: (run, { outcome }) => {

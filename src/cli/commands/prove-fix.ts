@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { type Command, Option } from 'commander';
 import { percent } from '../../campaign/changed/clean-runs.js';
 import { neededAfter, ratesOf } from '../../campaign/changed/measurement.js';
-import { afterOf, beforeOf } from '../../campaign/strategies/prove-fix/conclude-tries.js';
+import { afterOf, beforeOf, conclusionOf } from '../../campaign/strategies/prove-fix/conclude-tries.js';
 import { type ProofPlan, planProof, proveFix, resumeProof } from '../../campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure, toTry } from '../../campaign/strategies/prove-fix/seen-failure.js';
 import { count, grouped } from '../../core/kernel/count.js';
@@ -22,6 +22,7 @@ import type { Session } from '../session.js';
 
 interface ProveFixFlags extends CampaignFlags {
   readonly failureRate?: number;
+  readonly confirmFix?: boolean;
   readonly runs?: number;
 }
 
@@ -33,6 +34,7 @@ export function addProveFix(program: Command, session: Session): void {
     .usage('[options] <failed>')
     .optionsGroup('Runs:')
     .addOption(failureRateFlag())
+    .option('--confirm-fix', 'accept a change of the configuration as the fix, although the program is the same')
     .addOption(
       integerFlag('runs', 'run this many times without stopping at a failure, to measure how often it occurs', {
         min: 1,
@@ -64,7 +66,7 @@ a campaign by its id, the beginning of an id, or its folder.`,
         const failures = campaign.proof?.tried?.map((each) => ({
           failure: each.failure,
           before: beforeOf(each),
-          after: afterOf(each),
+          after: { ...afterOf(each), conclusion: conclusionOf(each, campaign.proof?.isConfirmed).conclusion },
         }));
         const [first] = failures ?? [];
         const rate = first ? ratesOf(first.before).reached : plan.rate;
@@ -87,7 +89,7 @@ async function newPlan(store: ResultsStore, name: string | undefined, flags: Pro
   }
   requireSameShards(flags);
   const { failureRate: rate, runs, seed = randomSeed() } = flags;
-  return planProof(await findFailure(store, name), { rate, runs, seed });
+  return { ...planProof(await findFailure(store, name), { rate, runs, seed }), isConfirmed: flags.confirmFix };
 }
 
 async function earlierPlan(
@@ -124,7 +126,7 @@ function explain({ failure, rate, needed }: ProofPlan): string {
   const conclusion = `${count(needed, 'clean run')} in a row would then have a probability of less than 1 %.`;
   if (!('assumed' in rate)) {
     return (
-      `${what}: seen in ${grouped(rate.failed)} of ${count(rate.runs, 'run')}. If the bug is still there, ` +
+      `${what}: seen in ${grouped(rate.failed)} of ${count(rate.runs, 'run')}. If it still occurs that often, ` +
       `${count(needed, 'clean run')} in a row have a probability of less than 1 %. This figure includes the uncertainty of the measured failure rate.`
     );
   }

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { TryWatch } from '../../campaign/changed/one-try.js';
 import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
 import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
@@ -8,10 +9,10 @@ import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Failure, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
 import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
-import { Course } from '../../run/record/course.js';
 import { systemWords } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
 import { compareReplay, mayDifferByMachine, NOT_THE_PACKED } from '../compare-replay.js';
+import { concludeReplay } from '../conclude-replay.js';
 import { knownFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
@@ -99,12 +100,13 @@ export function addReplay(program: Command, session: Session): void {
  * if a single replay will do.
  */
 async function replayedOften(
-  { options, catalogue }: LoadedReplay,
+  loaded: LoadedReplay,
   failure: Failure | undefined,
   flags: ReplayFlags,
   store: ResultsStore,
   session: Session,
 ): Promise<boolean> {
+  const { options, catalogue } = loaded;
   if (flags.backend !== undefined && flags.backend !== options.backend) {
     const { backend, times = TIMES_ELSEWHERE } = flags;
     const simulated = { options, failure: failureToMove(options, failure, backend, catalogue) };
@@ -121,7 +123,7 @@ async function replayedOften(
   const { times = mostlyWaits(traits) ? MOST_AT_ONCE : 1 } = flags;
   if (times === 1) return false;
   if (failure && !traits.replayable) {
-    await performReplays(options, { failure, times }, { catalogue, store, session });
+    concludeReplay(await performReplays(options, { failure, times }, { catalogue, store, session }), loaded, session);
     return true;
   }
   if (flags.times && !failure) session.noteUnused('--times', 'the run had no violation');
@@ -139,9 +141,8 @@ async function replayOnce(
   const { options, catalogue } = loaded;
   const { replayable } = traitsOf(options.backend, catalogue);
   const repeats = loaded.kind === 'run' ? await cutToRepeat(loaded.earlier, options, catalogue, session) : undefined;
-  const course = new Course();
-  const listeners = failure && replayable && { onEvent: course.onEvent, onDiskLoss: course.onDiskLoss };
-  const again = await showRun(options, { catalogue, store, limits: { repeats }, ...listeners }, session);
+  const watch = failure && new TryWatch(options, failure);
+  const again = await showRun(options, { catalogue, store, limits: { repeats }, ...watch?.listeners }, session);
   await compareReplay(loaded, again, store.open(again.id), session);
 
   let shown = again;
@@ -152,16 +153,16 @@ async function replayOnce(
     session.noteUnused('--times', 'the seed gives the same run each time');
   if (again.archive && again.verdict === 'invalid' && !(failure && showsFailure(again, failure)))
     session.print(NOT_THE_PACKED);
-  if (isLost && replayable) {
+  const first = watch && { ...watch.conclude(again), record: again };
+  if (isLost && first && replayable) {
     // A plain replay of a changed program asks about that very run, and scripts rely on its exit code.
     const { times = isElsewhere || loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
     const tries = again.verdict === 'invalid' || !(options.schedule || isElsewhere) ? 0 : times - 1;
     const { examineLostFailure } = await import('../lost-failure.js');
-    shown = (await examineLostFailure({ loaded, failure, again, course, tries }, store, session)) ?? again;
-  } else if (isLost && options.schedule) {
-    session.print(
-      `This schedule did not lead to ${failure.rule}. Different timing may still trigger the bug. To confirm a fix, use \`assay prove-fix\`.`,
-    );
+    shown = await examineLostFailure({ loaded, failure, first, course: watch.course, tries }, store, session);
+  } else if (isLost && first) {
+    const advice = `This schedule did not lead to ${failure.rule}. Different timing may still trigger the bug. To confirm a fix, use \`assay prove-fix\`.`;
+    concludeReplay([first], loaded, session, () => options.schedule && session.print(advice));
   } else if (failure && options.schedule && !again.error && (flags.times ?? 1) > 1) {
     const { tellHowOften } = await import('../how-often.js');
     const measured = await tellHowOften(loaded, failure, (flags.times ?? 1) - 1, session);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { renderAbridgedStory, renderHeadline } from '../../results/report/terminal.js';
 import { pc } from '../../results/report/terminal-colours.js';
-import { BUG_FILES } from '../../results/store/bug-folder.js';
+import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
 import type { BugNews, BugsState } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { runsOfUnaccepted } from '../../results/verdict/with-bugs.js';
@@ -30,7 +30,7 @@ export function bugLines(
     const { headline = '', story = [] } = news.schedules[0] ?? {};
     const colour = verdict === 'invalid' ? pc.red : state === 'fixed' ? pc.green : pc.yellow;
     const hasStory = story.length > 0 && (verbose || state === 'new' || state === 'returned');
-    const folder = join(bugs.folder, name);
+    const folder = pathOfBug(bugs.folder, news);
     const reason = pathWord(join(folder, BUG_FILES.reason));
     return [
       `\n${colour(describeState(news))}: ${pc.bold(name)}`,

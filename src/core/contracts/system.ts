@@ -332,6 +332,8 @@ export interface TraceContext<Options> {
 interface Essentials<Schema extends OptionsSchema, Prepared> {
   /** The name for `assay run NAME`. */
   readonly name: string;
+  /** The names that the adapter had before, so that it keeps its folder of bugs. Default: none. */
+  readonly formerNames?: readonly string[];
   /** One sentence for `assay list`. Default: none. */
   readonly description: string;
   /** A zod object. Each field becomes a flag. Default: no options. */

@@ -172,7 +172,10 @@ function bugCases(bugs: BugsState, campaign: CampaignRecord): OwnCase[] {
   });
   const message = describeUnexplained(bugs);
   const details = `replay: ${campaign.command}`;
-  return message ? [...cases, { name: 'each violation has an entry', verdict: 'invalid', message, details }] : cases;
+  if (!message) return cases;
+  const hasViolation = bugs.wasInvalid || bugs.unexplained.length > 0;
+  const name = hasViolation ? 'each violation has an entry' : 'each bug is still in its folder';
+  return [...cases, { name, verdict: hasViolation ? 'invalid' : 'not-judged', message, details }];
 }
 
 /** CI systems track and mute tests by name, so names keep these words. */

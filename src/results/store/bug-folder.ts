@@ -1,7 +1,8 @@
 import { accessSync, constants, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
+import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { lookUp } from '../../core/kernel/maps.js';
+import { groupBy, lookUp } from '../../core/kernel/maps.js';
 import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
 import { readText } from '../../core/reading/read-text.js';
 import { type Bug, bugFileSchema, type Nights, nightsFileSchema } from './bugs.js';
@@ -9,13 +10,21 @@ import { parseEditedJson, refuseConflict } from './edited-json.js';
 import { guardSpace, writeFileAside } from './results.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from './schedule-file.js';
 
-/** Assay never writes a reason, so it may be kept in git while a CI cache has the other files. */
-export const BUG_FILES = { nights: 'nights.json', bug: 'bug.json', reason: 'reason.txt' } as const;
+/** Assay never writes a reason or the confirmation of a fix, so they may be kept in git while a CI cache has the other files. */
+export const BUG_FILES = {
+  nights: 'nights.json',
+  bug: 'bug.json',
+  reason: 'reason.txt',
+  confirmation: 'fix.txt',
+} as const;
 
 /** The name of the folder's copy in a campaign's folder. */
 export const BUGS_COPY = 'bugs';
 
 const OWN_SCHEDULE = /^[\da-f]{8}\.schedule\.json(\.tmp)?$/;
+
+/** How deep users may sort their bugs into folders. The limit also ends a circle of links. */
+const MOST_LEVELS = 4;
 
 /** What a folder of bugs holds. */
 export interface BugFolder {
@@ -26,12 +35,21 @@ export interface BugFolder {
   readonly schedules: ReadonlyMap<string, ScheduledRun>;
   /** Undefined before the first night. */
   readonly history: Nights | undefined;
+  /** The names of the last night's bugs that are no longer there. */
+  readonly missing?: readonly string[];
+  /** Whether its files still have a former name of the system. */
+  readonly isRenamed?: boolean | undefined;
+}
+
+/** The subfolder of a bug in this folder of bugs. */
+export function pathOfBug(folder: string, { group = '', name }: Pick<Bug, 'group' | 'name'>): string {
+  return join(folder, group, name);
 }
 
 /** Whether the path is a folder of bugs, or one bug in it. */
 export function isBugFolder(path: string): boolean {
   if (!isFolder(path)) return false;
-  return isFile(join(path, BUG_FILES.nights)) || isBug(path) || namesIn(path).length > 0;
+  return isFile(join(path, BUG_FILES.nights)) || isBug(path) || bugsIn(path).length > 0;
 }
 
 /**
@@ -52,12 +70,18 @@ export async function readBugFolder(path: string): Promise<BugFolder> {
       `${path} is a single bug, not a folder of bugs`,
       'Pass its parent folder to --bugs.',
     );
-  return await read(path, existsSync(path) ? namesIn(path) : []);
+  const folder = await read(path, existsSync(path) ? bugsIn(path) : []);
+  const named = Object.keys(folder.history?.nights.at(-1)?.states ?? {});
+  const missing = named.filter((name) => folder.bugs.every((bug) => bug.name !== name));
+  return missing.length > 0 ? { ...folder, missing } : folder;
 }
 
 /** As {@link readBugFolder}, but the path may also be that of one bug. */
 export function readBugs(path: string): Promise<BugFolder> {
-  return isBug(path) ? read(join(path, '..'), [basename(resolve(path))]) : readBugFolder(path);
+  if (!isBug(path)) return readBugFolder(path);
+  const above = Array.from({ length: MOST_LEVELS }, (_, level) => join(path, '../'.repeat(level), '..'));
+  const folder = above.find((each) => isFile(join(each, BUG_FILES.nights))) ?? join(path, '..');
+  return read(folder, [relative(folder, path)]);
 }
 
 /** Creates the folder. @throws AssayError if it cannot be written */
@@ -74,17 +98,20 @@ export function requireWritable(path: string): void {
  *
  * @throws AssayError if the folder cannot be written
  */
-export function writeBugFolder({ path, bugs, schedules, history }: BugFolder): void {
+export function writeBugFolder({ path, bugs, schedules, history, isRenamed }: BugFolder): void {
   guarded(path, () => {
     makeFolder(path);
     // New entries come first: one may have been split from an older one.
-    const isOld = ({ name }: Bug) => Number(isBug(join(path, name)));
-    for (const { name, reason: _, ...bug } of bugs.toSorted((left, right) => isOld(left) - isOld(right))) {
-      const folder = join(path, name);
+    const isOld = (bug: Bug) => Number(isBug(pathOfBug(path, bug)));
+    for (const { name, group, reason: _, confirmation: __, ...bug } of bugs.toSorted(
+      (left, right) => isOld(left) - isOld(right),
+    )) {
+      const folder = pathOfBug(path, { name, group });
       const files = bug.schedules.map(({ file }) => file);
       makeFolder(folder);
       for (const file of files)
-        if (!isFile(join(folder, file))) replace(join(folder, file), scheduleText(lookUp(schedules, file)));
+        if (isRenamed || !isFile(join(folder, file)))
+          replace(join(folder, file), scheduleText(lookUp(schedules, file)));
       replace(join(folder, BUG_FILES.bug), asJson(bugFileSchema.parse({ format: 1, ...bug })));
       for (const file of readdirSync(folder))
         if (OWN_SCHEDULE.test(file) && !files.includes(file)) rmSync(join(folder, file));
@@ -93,12 +120,21 @@ export function writeBugFolder({ path, bugs, schedules, history }: BugFolder): v
   });
 }
 
-async function read(path: string, names: readonly string[]): Promise<BugFolder> {
-  const bugs = names.map((name) => readBug(join(path, name)));
+async function read(path: string, subfolders: readonly string[]): Promise<BugFolder> {
+  const bugs = subfolders.map(
+    (each): Bug => ({ ...readBug(join(path, each)), ...(dirname(each) !== '.' && { group: dirname(each) }) }),
+  );
+  const twice = [...groupBy(bugs, ({ name }) => name).values()].find((alike) => alike.length > 1);
+  if (twice)
+    throw new AssayError(
+      'bad-file',
+      `${enumerated(twice.map((bug) => pathOfBug(path, bug)))} are the same bug`,
+      'Keep one of these folders.',
+    );
   bugs.sort((left, right) => left.firstSeen.at.localeCompare(right.firstSeen.at));
   const schedules = new Map<string, ScheduledRun>();
-  for (const { name, schedules: own } of bugs)
-    for (const { file } of own) schedules.set(file, await readScheduleFile(join(path, name, file)));
+  for (const bug of bugs)
+    for (const { file } of bug.schedules) schedules.set(file, await readScheduleFile(join(pathOfBug(path, bug), file)));
   const file = join(path, BUG_FILES.nights);
   const words = {
     what: 'a list of nights',
@@ -112,9 +148,19 @@ function readBug(folder: string): Bug {
   const [file, reasonFile] = [join(folder, BUG_FILES.bug), join(folder, BUG_FILES.reason)];
   const wayOut = `Restore the file, or delete ${dirname(file)} to forget the bug. To accept the bug as known, write a reason into ${reasonFile}.`;
   const { format: _, ...bug } = parseEditedJson(file, readText(file), bugFileSchema, { what: 'a bug', wayOut });
-  const reason = isFile(reasonFile) ? readText(reasonFile) : '';
-  refuseConflict(reasonFile, reason);
-  return { ...bug, name: basename(folder), reason: reason.trim().replace(/\s+/g, ' ') || undefined };
+  return {
+    ...bug,
+    name: basename(folder),
+    reason: readNote(reasonFile),
+    confirmation: readNote(join(folder, BUG_FILES.confirmation)),
+  };
+}
+
+/** Undefined if the file is missing or empty. */
+function readNote(file: string): string | undefined {
+  const text = isFile(file) ? readText(file) : '';
+  refuseConflict(file, text);
+  return text.trim().replace(/\s+/g, ' ') || undefined;
 }
 
 function guarded(path: string, write: () => void): void {
@@ -125,10 +171,20 @@ function isBug(path: string): boolean {
   return isFile(join(path, BUG_FILES.bug));
 }
 
-function namesIn(path: string): string[] {
+/** The subfolders that are bugs. One with its own list of nights is another folder of bugs, such as a campaign's copy. */
+function bugsIn(path: string, levels = MOST_LEVELS): string[] {
   return readdirSync(path)
-    .filter((name) => isBug(join(path, name)))
-    .sort();
+    .sort()
+    .flatMap((name) => {
+      const inner = join(path, name);
+      if (isBug(inner)) return name;
+      const isGroup =
+        levels > 1 &&
+        !/^(\.|node_modules$|lost\+found$)/.test(name) &&
+        isFolder(inner) &&
+        !isFile(join(inner, BUG_FILES.nights));
+      return isGroup ? bugsIn(inner, levels - 1).map((each) => join(name, each)) : [];
+    });
 }
 
 function replace(file: string, text: string): void {

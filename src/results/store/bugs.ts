@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { TRIGGERS } from '../../core/contracts/triggers.js';
 import { runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
+import { setupSchema } from './setup.js';
 
 const natural = z.number().int().nonnegative();
 const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
@@ -31,12 +32,17 @@ const countsSchema = z.object({
   rate: z.object({ failed: natural, reached: natural, diverted: natural }).optional(),
   /** The tries without the failure since it last occurred. They add up from night to night. */
   clean: z.object({ reached: natural, diverted: natural, wide: natural }).optional(),
+  /** The setup with which it last failed in a replay. */
+  failedOn: setupSchema.optional(),
+  /** Present if it has stopped failing while the program was still the same. */
+  hiddenBy: z.enum(['configuration', 'assay']).optional(),
 });
+
+const toldSchema = z.object({ headline: z.string(), story: z.array(z.string()) });
 
 const bugScheduleSchema = z.object({
   file: fileName,
-  headline: z.string(),
-  story: z.array(z.string()),
+  ...toldSchema.shape,
   shows: symptomSchema,
   /** The other violations of its run, and those of similar runs that were not kept. */
   alsoShows: z.array(symptomSchema),
@@ -61,6 +67,8 @@ export const bugFileSchema = z.strictObject({
   fixed: momentSchema.optional(),
   /** The reason that it had when it was fixed. That one accepts it no more. */
   lapsedReason: z.string().optional(),
+  /** The confirmation of a fix that it had when it last occurred. That one confirms nothing. */
+  lapsedConfirmation: z.string().optional(),
   splitFrom: z.string().optional(),
   schedules: z.array(bugScheduleSchema).min(1),
 });
@@ -93,6 +101,12 @@ const replaySchema = countsSchema.extend({
   /** Why it is undecided. A clause without a full stop. */
   why: z.string().optional(),
   runId: z.string().optional(),
+  /** How that run has shown the failure. */
+  told: toldSchema.optional(),
+  /** Sentences about what its passes show, and what has changed since it failed. */
+  notes: z.array(z.string()).optional(),
+  /** Present if it is undecided until the user confirms the fix. */
+  needsConfirmation: z.boolean().optional(),
   /** The reason that `--known` gives for its failure. */
   knownAs: z.string().optional(),
 });
@@ -118,8 +132,10 @@ const occurrenceSchema = z.object({
 });
 
 /** What a campaign tells of a bug. */
-const newsSchema = bugFileSchema.omit({ format: true, lapsedReason: true }).extend({
+const newsSchema = bugFileSchema.omit({ format: true, lapsedReason: true, lapsedConfirmation: true }).extend({
   name: z.string(),
+  /** The folder into which the user has moved it, within the folder of bugs. */
+  group: z.string().optional(),
   /** Present if it is accepted. */
   reason: z.string().optional(),
   /** What it makes of the campaign. */
@@ -142,6 +158,10 @@ export const bugsStateSchema = momentSchema.extend({
   news: z.array(newsSchema),
   /** The violations that no entry explains, and that there was no time to examine. */
   unexplained: z.array(z.string()),
+  /** The bugs of the last night that the folder no longer has. */
+  missing: z.array(z.string()).optional(),
+  /** The adapter's `formerNames`, for a merge, which loads no adapter. */
+  formerNames: z.array(z.string()).readonly().optional(),
   /** The failures that `--known` has matched. They make no entry. */
   listed: z.array(failureSchema).optional(),
   /** The folder's nights, with this one once it is entered. */
@@ -155,6 +175,7 @@ export const bugsStateSchema = momentSchema.extend({
 export type BugState = (typeof BUG_STATES)[number];
 export type BugMoment = z.infer<typeof momentSchema>;
 export type Symptom = z.infer<typeof symptomSchema>;
+export type Told = z.infer<typeof toldSchema>;
 export type BugSchedule = z.infer<typeof bugScheduleSchema>;
 export type Night = z.infer<typeof nightSchema>;
 export type Nights = Omit<z.infer<typeof nightsFileSchema>, 'format'>;
@@ -167,6 +188,9 @@ export interface Bug extends Omit<z.infer<typeof bugFileSchema>, 'format'> {
   readonly name: string;
   /** The text of its `reason.txt`. */
   readonly reason?: string | undefined;
+  /** The text of its `fix.txt`. */
+  readonly confirmation?: string | undefined;
+  readonly group?: string | undefined;
 }
 
 /** The `profile` of the campaign that `assay replay DIR` makes. */
@@ -175,6 +199,11 @@ export const BUG_REPLAY = 'replay';
 /** The reason for which the bug is accepted. Undefined if it is not. */
 export function acceptedFor({ reason, lapsedReason, fixed }: Bug): string | undefined {
   return fixed || reason === lapsedReason ? undefined : reason;
+}
+
+/** Whether the user has said that a change of the configuration is the fix. */
+export function isFixConfirmed({ confirmation, lapsedConfirmation }: Bug): boolean {
+  return confirmation !== undefined && confirmation !== lapsedConfirmation;
 }
 
 export function symptomsOf({ schedules }: Pick<Bug, 'schedules'>): Symptom[] {

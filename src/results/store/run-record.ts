@@ -4,6 +4,7 @@ import { MARK_REASONS } from '../../core/contracts/marks.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { scheduleSchema } from './schedule.js';
+import { configurationSchema } from './setup.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /**
@@ -374,6 +375,8 @@ export const runRecordSchema = z.object({
   streamHash: z.string().optional(),
   /** Only in the simulator: which of Assay's corrections the run had. Absent in records of the first revision. */
   revision: z.number().int().optional(),
+  /** Absent if Assay's own host runs the nodes, and in records of older versions. */
+  configuration: configurationSchema.optional(),
   /** Absent if the run was not cut off. */
   cutOff: cutSchema.optional(),
   /** Failure of the harness. A run with an error is never valid. */

@@ -4,6 +4,7 @@ import { NAME_STEPS } from '../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, DISK_ERRORS, type Fault, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
 import { CHANGE_STAGES } from '../../core/ports/membership.js';
 import { TREASONS } from '../../core/ports/traitors.js';
+import { setupSchema } from './setup.js';
 
 const nodes = z.array(z.string()).min(1).readonly();
 const links = z.array(z.strictObject({ from: z.string(), to: z.string() })).readonly();
@@ -182,6 +183,8 @@ export const scheduleSchema = z.strictObject({
   programHash: z.string().optional(),
   /** Which of Assay's corrections the simulator had then. Absent in schedules of the first revision. */
   revision: z.number().int().optional(),
+  /** The setup with which it last showed its violation. It changes no event. */
+  failedOn: setupSchema.optional(),
 });
 
 export type Schedule = z.infer<typeof scheduleSchema>;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
 import { commandCountsSchema, runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
+import { setupSchema } from './setup.js';
 import { triggerCountsSchema } from './sightings.js';
 import { timeSpentSchema } from './time-spent.js';
 
@@ -169,6 +170,10 @@ const trySchema = z.object({
   outcome: z.enum(['failed', 'passed', 'diverted', 'missed']),
   /** Why it did not reach the moment. A clause without a full stop. */
   why: z.string().optional(),
+  /** Present if the check that had found the failure did not look for it. */
+  isUnchecked: z.boolean().optional(),
+  /** The code location that the program no longer reaches, if the fault began at one of its neighbours instead. */
+  instead: z.string().optional(),
   /** Another violation that it showed instead. */
   other: failureSchema.optional(),
   /** Absent: it had a timing of its own. `close` tries share most of that of the failed run; `wide` ones have another pace. */
@@ -177,8 +182,11 @@ const trySchema = z.object({
 
 const numberedTrySchema = trySchema.extend({ number: natural });
 
+/** The setup that had the failure, and the one to be proved. Absent in proofs of older versions. */
+const setupsSchema = z.object({ failedOn: setupSchema.optional(), triedOn: setupSchema.optional() });
+
 /** A failure that a proof plays over nearby timings. */
-const triedFailureSchema = z.object({
+const triedFailureSchema = setupsSchema.extend({
   failure: failureSchema,
   options: runOptionsSchema,
   /** The tries of the build that had the failure, and of the one to be proved. */
@@ -187,19 +195,19 @@ const triedFailureSchema = z.object({
   /** Whether `before` comes from an earlier proof. */
   isInherited: z.boolean().optional(),
   /** The share of tries that is assumed to have failed, and why, unless `before` tells it. */
-  assumed: z.object({ rate: z.number(), why: z.string() }).optional(),
+  assumed: z.object({ rate: z.number(), why: z.string(), isGiven: z.boolean().optional() }).optional(),
   /** Whether it needs no further try. */
   isSettled: z.boolean(),
 });
 
-export const proofStateSchema = z.object({
+export const proofStateSchema = setupsSchema.extend({
   /** Id of the run or campaign that failed, and the names of its violations. */
   failed: z.string(),
   causes: z.array(z.string()),
   /** How often the failure was seen, or how often it is assumed to occur. */
   rate: z.union([z.object({ failed: natural, runs: natural }), z.object({ assumed: z.number() })]),
   /**
-   * `needed` is the number of clean runs that gives 99 % confidence. `runs` is the number of runs to perform with new
+   * `needed` is the number of clean runs that rules out the old rate. `runs` is the number of runs to perform with new
    * seeds.
    */
   needed: natural,
@@ -210,6 +218,10 @@ export const proofStateSchema = z.object({
   again: z.array(z.string()),
   /** The options that replace those of the failed runs, such as the fixed program. */
   systemOptions: z.record(z.string(), z.string()).optional(),
+  /** Whether the user has said that a change of the configuration is the fix. */
+  isConfirmed: z.boolean().optional(),
+  /** In a proof by seeds: the titles of the runs in which the check that had failed did not look for the failure, and why. */
+  unchecked: z.record(z.string(), z.string()).optional(),
   /** Only in a proof by nearby timings, for which `rate`, `needed` and `again` mean nothing. */
   tried: z.array(triedFailureSchema).optional(),
 });

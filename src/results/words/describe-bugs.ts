@@ -44,6 +44,7 @@ export function describeBugChanges(bugs: BugsState): string {
   // Beside a bug that fails the campaign, these are mostly its consequences.
   if (bugs.unexplained.length > 0 && shown.every(({ verdict }) => verdict !== 'invalid'))
     parts.push(`${count(bugs.unexplained.length, 'violation')} not assigned to a bug`);
+  if (bugs.missing) parts.push(`${bugs.missing.length} missing`);
   return parts.join(', ') || 'none';
 }
 
@@ -75,10 +76,16 @@ export function describeBug(news: BugNews, { news: all }: BugsState): string[] {
   ].filter((sentence) => typeof sentence === 'string');
 }
 
-export function describeUnexplained({ unexplained, wasInvalid }: BugsState): string | undefined {
-  if (unexplained.length > 0)
-    return `These violations were not shrunk, and are not assigned to a bug: ${enumerated(unexplained)}.`;
-  return wasInvalid ? 'The campaign had found a bug before it was resumed.' : undefined;
+/** Sentences about what no entry of the folder tells. */
+export function describeUnexplained({ unexplained, wasInvalid, missing, folder }: BugsState): string | undefined {
+  const sentences = [
+    unexplained.length > 0
+      ? `These violations were not shrunk, and are not assigned to a bug: ${enumerated(unexplained)}.`
+      : wasInvalid && 'The campaign had found a bug before it was resumed.',
+    missing &&
+      `Missing from ${folder}, and so not replayed: ${enumerated(missing)}. Restore each bug that you did not mean to delete.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || undefined;
 }
 
 /** "on 2026-11-23 at 3fa2c1d09b" */

@@ -140,17 +140,17 @@ function isDrawn(name: string | undefined): boolean {
   return name === 'any' || name === 'rare';
 }
 
-/**
- * The functions that `given` names: among those that count, or else in the program's other libraries.
- *
- * @throws AssayError `bad-option` with the nearest names, if there is none
- */
+/** The functions that `given` names: among those that count, or else in the program's other libraries. */
+export function namedIfAny(given: string, functions: Functions): string[] {
+  const known = functionsNamed(given, functions.names('known'));
+  return known.length > 0 ? known : functionsNamed(given, functions.names('extra'));
+}
+
+/** @throws AssayError `bad-option` with the nearest names, if {@link namedIfAny} finds none */
 export function named(given: string, functions: Functions, owner: string): string[] {
+  const found = namedIfAny(given, functions);
+  if (found.length > 0) return found;
   const all = functions.names('known');
-  for (const names of [all, functions.names('extra')]) {
-    const found = functionsNamed(given, names);
-    if (found.length > 0) return found;
-  }
   const wanted = partsOf(given).at(-1) ?? [];
   const endOf = (parts: readonly string[]): string => parts.slice(-wanted.length).join('.').toLowerCase();
   const isLock = (name: string): boolean => lockOf(name).lock !== undefined;

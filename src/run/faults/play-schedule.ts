@@ -8,7 +8,7 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { Functions } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { aimedAt } from '../load/aimed.js';
-import { named } from './aim.js';
+import { named, namedIfAny } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import { Roles } from './roles.js';
 import type { ScheduleWatch } from './schedule-watch.js';
@@ -21,6 +21,8 @@ interface ScheduleContext {
   readonly injector: FaultInjector;
   readonly signal: AbortSignal;
   readonly functions: Functions | undefined;
+  /** Whether the schedule is of another build. A function that this one lacks is then no error, and is never entered. */
+  readonly isOtherProgram?: boolean;
   /** The time from which the schedule counts. Default: now. */
   readonly startUs?: Micros;
   /** After this time, no fault waits for a function any longer. */
@@ -50,7 +52,9 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
         (await functions?.next({
           ...at,
           node: isCast ? roles.playerOf(at.node) : at.node,
-          functions: named(at.function, functions, 'the schedule'),
+          functions: context.isOtherProgram
+            ? namedIfAny(at.function, functions)
+            : named(at.function, functions, 'the schedule'),
           untilUs: endUs,
         }));
       if (at && !entered) return;

@@ -31,6 +31,8 @@ export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void
 /** Aims a schedule's faults, and stores with them what they followed, met and lost. */
 export function addScheduleWatch({ plan, hooks, hasGuests, folder, roles }: RunContext): ScheduleWatch | undefined {
   const { schedule } = plan.options;
+  // In every backend, a schedule that has failed notes its setup.
+  if (schedule && folder) hooks.add({ onStore: ({ options }) => writeSchedule(folder, options) });
   if (!schedule || !plan.traits.replayable) return undefined;
   // The shrinker's tries are not stored, but it needs to know what their power failures lost.
   const losesFiles = hasGuests && schedule.faults.some(({ fault }) => fault.kind === 'power');
@@ -40,7 +42,6 @@ export function addScheduleWatch({ plan, hooks, hasGuests, folder, roles }: RunC
   hooks.add({
     ...watch.listeners,
     recordFields: ({ options, checks }) => ({ options: { ...options, schedule: watch.annotated(checks) ?? schedule } }),
-    onStore: ({ options }) => folder && writeSchedule(folder, options),
   });
   return watch;
 }

@@ -11,6 +11,7 @@ import { hasSteadyClocks } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
 import { REVISION } from './corrections.js';
 import { folderFields } from './run-folder.js';
+import { configurationOf, withFailedOn } from './setup.js';
 
 export function recordOf(run: RunContext, checks: CheckResult[], finished: boolean): RunRecord {
   const { plan, startedAt, durationUs, facts, error } = run;
@@ -30,6 +31,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     steadyClocks: hasSteadyClocks(plan) || undefined,
     virtualTime: traits.virtualTime || undefined,
     revision: traits.virtualTime ? REVISION : undefined,
+    configuration: finished ? configurationOf(plan) : undefined,
     workingFolder: nodeTraitsOf(system).program && process.cwd(),
     ...host.opened,
     startedAt: startedAt.toISOString(),
@@ -48,7 +50,8 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     cutOff: run.cutOff.cut,
     error,
   };
-  return withoutUndefined(Object.assign(record, ...run.hooks.ask('recordFields', { options, checks })));
+  Object.assign(record, ...run.hooks.ask('recordFields', { options, checks }));
+  return withoutUndefined({ ...record, options: withFailedOn(record.options, record) });
 }
 
 /** The run's options without the episodes that it left out, and without restarts if it needed none. They give the same events. */

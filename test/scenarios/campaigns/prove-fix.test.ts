@@ -46,10 +46,10 @@ inTurn(it)(
     // The fix: the leader answers reads.
     const fix = (runs: typeof failure.failed) => runs.map((run) => ({ ...run, systemOptions: {} }));
     const fixed = { ...known, failed: fix(known.failed), population: fix(known.population) };
-    const proof = await proveFix(planProof(fixed, { seed: 2 }), environment);
+    const proof = await proveFix(planProof(fixed, { seed: 2, runs: 5 }), environment);
     expect(proof.record.evidence).toMatchObject({
       verdict: 'valid',
-      summary: expect.stringMatching(/confidence of 99/),
+      summary: expect.stringMatching(/less than 61 % of such runs\. That does not yet rule out a tenth/),
     });
     expect(proof.record.verdict).toBe('valid');
   },
@@ -105,7 +105,10 @@ inTurn(it)('a run that tested too little is replaced by another one', async () =
     timeLimitMs: 2000,
   });
   const failure = { id: 'hunted', causes: ['stale-read'], seen: undefined, failed: [options], population: [options] };
-  const { record } = await proveFix(planProof(failure, { seed: 1, rate: 0.7 }), await smallEnvironment());
+  const { record } = await proveFix(
+    { ...planProof(failure, { seed: 1, rate: 0.7 }), runs: 4 },
+    await smallEnvironment(),
+  );
   const verdicts = record.runs.slice(1).map(({ verdict }) => verdict);
   expect(verdicts.filter((verdict) => verdict === 'valid')).toHaveLength(4);
   expect(verdicts).toContain('unknown');
@@ -118,7 +121,7 @@ inTurn(it)('a run in which a node did not come back leaves the proof open', asyn
   const nemeses = [{ name: 'kill', options: {} }];
   const options = runOptions({ system: 'raft', backend: 'real', nodes: 3, nemeses, timeLimitMs: 20_000, rate: 15 });
   const failure = { id: 'seen', causes: ['stale-read'], seen: undefined, failed: [options], population: [options] };
-  const plan = planProof(failure, { seed: 1, rate: 0.7 });
+  const plan = { ...planProof(failure, { seed: 1, rate: 0.7 }), runs: 4 };
   const { record } = await proveFix(plan, { ...small, catalogue: { ...small.catalogue, backends } });
   expect(record.runs.filter(({ nodesNotBack }) => nodesNotBack)).toHaveLength(1);
   expect(record.verdict).toBe('unknown');

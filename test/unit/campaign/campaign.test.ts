@@ -35,7 +35,7 @@ const FAILED = runOptions({ system: 'raft', nodes: 3, nemeses: [], seed: 1 });
 const FAILURE = { id: 'seen', causes: ['A'], seen: undefined, failed: [FAILED], population: [FAILED] };
 
 function proof(given: { runs?: number }): Kind {
-  const plan = planProof(FAILURE, { seed: 1, rate: 0.3, ...given });
+  const plan = { ...planProof(FAILURE, { seed: 1, rate: 0.3, ...given }), runs: given.runs ?? 13 };
   return {
     start: (environment) => proveFix(plan, environment),
     resume: async ({ folder }, environment) =>

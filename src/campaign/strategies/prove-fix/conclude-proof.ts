@@ -2,11 +2,20 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignEvidence, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { ProofState } from '../../../results/store/strategy-states.js';
 import { isOfShard } from '../../campaign.js';
-import { CONFIDENCE, chanceOfLuck, confidenceOf, percent } from '../../changed/clean-runs.js';
+import { changesBetween, describeChanges } from '../../changed/changes.js';
+import {
+  cleanRunsForTenth,
+  describeBound,
+  describeTenth,
+  type FailureRate,
+  percent,
+} from '../../changed/clean-runs.js';
+import { concludeFix } from '../../changed/conclusion.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
-import { evidenceOfTries, mergeTries, progressOfTries } from './conclude-tries.js';
+import { evidenceOfTries, mergeTries, progressOfTries, WAYS_PAST } from './conclude-tries.js';
+import { oneBuild } from './one-build.js';
 
 /**
  * Runs with too little evidence are replaced by new ones, until the total reaches this multiple of the planned runs.
@@ -25,12 +34,13 @@ export const REPEAT: Rules = {
     const own = (length = 0) => Array.from({ length }).filter((_, index) => isOfShard(index, shard)).length;
     const done = titlesMade(record, isInterrupted).size;
     const spoilt = [...runs, ...varied].filter(
-      ({ title, doubt }) => REPLACED.includes(doubt?.reason) && !proof?.again.includes(title),
+      ({ title, doubt }) =>
+        (REPLACED.includes(doubt?.reason) || proof?.unchecked?.[title]) && !proof?.again.includes(title),
     );
     const drawn = proof?.measures
       ? own(proof.runs)
       : Math.min(own(proof?.runs) + spoilt.length, MOST_REPLACED * own(proof?.runs));
-    const progress = { done, of: Math.max(done, own(proof?.again.length) + drawn) };
+    const progress = { done, of: whyUncheckedAgain(proof) ? done : Math.max(done, own(proof?.again.length) + drawn) };
     // Evidence is judged only for a whole proof, not for a shard.
     if (!finished || shard || !proof) return { finished, progress };
     const evidence = evidenceOf(proof, runs, progress.done < progress.of);
@@ -41,7 +51,11 @@ export const REPEAT: Rules = {
   },
   merge(shards) {
     const [proof, tried] = [shards[0]?.proof, mergeTries(shards)];
-    return proof && tried ? { proof: { ...proof, tried } } : {};
+    if (!proof) return {};
+    if (tried) return { proof: { ...proof, tried } };
+    const triedOn = oneBuild(shards.map((each) => each.proof?.triedOn));
+    const unchecked = shards.flatMap((each) => Object.entries(each.proof?.unchecked ?? {}));
+    return { proof: { ...proof, triedOn, ...(unchecked.length > 0 && { unchecked: Object.fromEntries(unchecked) }) } };
   },
 };
 
@@ -52,11 +66,17 @@ export function hasRunsLeft({ proof, finished, progress, verdict, runs }: Campai
   return !finished || (progress !== undefined && progress.done < progress.of) || runs.some(isRepeatedByResume);
 }
 
-function evidenceOf(
-  { rate, needed, causes, again }: ProofState,
-  runs: readonly CampaignRun[],
-  hasMore: boolean,
-): CampaignEvidence {
+export function runsForTenth(rate: FailureRate): number {
+  return cleanRunsForTenth('assumed' in rate ? rate.assumed : rate.failed / rate.runs);
+}
+
+/** Why a run that had failed was not checked for its failure when it was repeated. Other runs then prove nothing. */
+export function whyUncheckedAgain(proof: ProofState | undefined): string | undefined {
+  return proof?.again.map((title) => proof.unchecked?.[title]).find(Boolean);
+}
+
+function evidenceOf(proof: ProofState, runs: readonly CampaignRun[], hasMore: boolean): CampaignEvidence {
+  const { causes, again } = proof;
   const drawn = runs.filter(({ title }) => !again.includes(title));
   const failed = runs.filter(({ verdict }) => verdict === 'invalid');
   if (failed.length > 0) {
@@ -73,15 +93,36 @@ function evidenceOf(
         : `The violation was seen in ${grouped(failedAnew)} of ${count(drawn.length, 'run')} with new seeds.`;
     return { verdict: 'invalid', summary: `${what}. ${extent}` };
   }
-  const clean = drawn.filter(({ verdict }) => verdict === 'valid').length;
-  const confidence = confidenceOf(chanceOfLuck(rate, clean));
-  const condition =
-    'assumed' in rate ? `, assuming that it used to occur in at least ${percent(rate.assumed)} of runs` : '';
-  const summary = `${count(clean, 'clean run')} with new seeds give a confidence of ${confidence} that the failure is gone${condition}.`;
-  if (clean >= needed) return { verdict: 'valid', summary };
+  const clean = drawn.filter(({ verdict, title }) => verdict === 'valid' && !proof.unchecked?.[title]);
+  return evidenceOfClean(proof, clean.length, hasMore);
+}
+
+function evidenceOfClean(proof: ProofState, clean: number, hasMore: boolean): CampaignEvidence {
+  const { rate, needed, isConfirmed } = proof;
+  const [changes, unchecked] = [changesBetween(proof.failedOn, proof.triedOn), whyUncheckedAgain(proof)];
+  const { conclusion, obstacle, why } = concludeFix({
+    tries: [unchecked ? { outcome: 'missed', isUnchecked: true, why: unchecked } : { outcome: 'passed' }],
+    hasEnoughPasses: clean >= needed,
+    changes,
+    isConfirmed,
+  });
+  const skipped = Object.values(proof.unchecked ?? {});
+  const sentences = [
+    why && `The fix is undecided, because ${why}.`,
+    !unchecked && `${count(clean, 'run')} with new seeds passed.`,
+    !unchecked && clean > 0 && describeBound(clean, 'runs'),
+    conclusion === 'gone' && (proof.runs > needed || !('assumed' in rate)) && describeTenth(clean, runsForTenth(rate)),
+    'assumed' in rate && `Assay assumes that the failure used to occur in ${percent(rate.assumed)} of the runs.`,
+    !unchecked && skipped.length > 0 && `Not counted: ${count(skipped.length, 'run')} in which ${skipped[0]}.`,
+    describeChanges(changes),
+  ];
+  const summary = sentences.filter(Boolean).join(' ');
+  if (conclusion === 'gone') return { verdict: 'valid', summary };
   const way = hasMore
     ? 'The proof is not finished: continue it with --resume.'
     : 'Repeat the proof with a higher value for --runs.';
-  const wayOut = `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. ${way}`;
+  const wayOut = obstacle
+    ? WAYS_PAST[obstacle]
+    : `To rule out the old rate, ${count(needed, 'clean run')} are needed. ${way}`;
   return { verdict: 'unknown', summary, wayOut };
 }

@@ -3,18 +3,30 @@ import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { NumberedTry, ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
-import { confidenceOf, percent } from '../../changed/clean-runs.js';
+import { inAll, NO_TRIES } from '../../changed/builds.js';
+import { changesBetween, describeChanges } from '../../changed/changes.js';
+import { describeBound, describeTenth, percent } from '../../changed/clean-runs.js';
+import { type Conclusion, concludeFix } from '../../changed/conclusion.js';
 import {
   type Before,
-  lacking,
-  luckOf,
   type Measurement,
   measurementOf,
+  missingPasses,
   neededAfter,
+  passesOf,
 } from '../../changed/measurement.js';
+import { describeMoved } from '../../changed/moved-locations.js';
+import { oneBuild } from './one-build.js';
 
 /** Most shrunk schedules fail at least this often. It is only for the estimate of time. */
 const USUAL = { assumed: 0.4 };
+
+/** What the user can do about each obstacle. */
+export const WAYS_PAST: Readonly<Record<NonNullable<Conclusion['obstacle']>, string>> = {
+  unchecked: 'Build and configure the program with the same assertions and checks as when it failed.',
+  unconfirmed: 'Check that this is the fixed build. If a change of the configuration is the fix, add --confirm-fix.',
+  'only-assay': 'Hunt for the bug again, to get a schedule that fails with this version of Assay.',
+};
 
 /** How often the failure occurred before the change. */
 export function beforeOf({ assumed, before }: TriedFailure): Before {
@@ -26,6 +38,29 @@ export function afterOf(tried: TriedFailure): Measurement {
   return measurementOf(tried.after, beforeOf(tried));
 }
 
+export function conclusionOf(tried: TriedFailure, isConfirmed: boolean | undefined, parts = 1): Conclusion {
+  const before = beforeOf(tried);
+  return concludeFix({
+    tries: tried.after,
+    hasEnoughPasses:
+      ('assumed' in before || before.failed > 0) && missingPasses(inAll(afterOf(tried), parts), before) === 0,
+    changes: changesBetween(tried.failedOn, tried.triedOn),
+    isConfirmed,
+  });
+}
+
+/** Whether the proof should rule out a tenth of the old rate. A rate that Assay only assumes is low already. */
+export function knowsRate({ assumed }: TriedFailure): boolean {
+  return assumed === undefined || assumed.isGiven === true;
+}
+
+/** How many passes the proof still wants. */
+function passesLeft(tried: TriedFailure, before: Before, parts = 1): number {
+  const clean = inAll(afterOf(tried), parts);
+  const { passes, forTenth } = passesOf(clean, before);
+  return Math.max(missingPasses(clean, before), knowsRate(tried) ? forTenth - passes : 0);
+}
+
 /** The tries of the new build. Until the old one is measured, their number is a guess. */
 export function progressOfTries({ tried = [], measures, runs }: ProofState, parts = 1): { done: number; of: number } {
   const leftOf = (each: TriedFailure): number => {
@@ -33,7 +68,7 @@ export function progressOfTries({ tried = [], measures, runs }: ProofState, part
     if (measures) return Math.max(0, Math.ceil(runs / parts) - each.after.length);
     const before = beforeOf(each);
     const known = 'assumed' in before || before.failed > 1 ? before : USUAL;
-    return Math.max(1, Math.ceil(Math.min(...Object.values(lacking(afterOf(each), known))) / parts));
+    return Math.max(1, Math.ceil(passesLeft(each, known, parts) / parts));
   };
   const done = tried.reduce((sum, { after }) => sum + after.length, 0);
   return { done, of: tried.reduce((sum, each) => sum + leftOf(each), done) };
@@ -50,52 +85,73 @@ export function mergeTries(shards: readonly CampaignRecord[]): TriedFailure[] | 
     const joined = {
       ...first,
       ...(assumed && { assumed }),
+      triedOn: oneBuild(all.map(({ triedOn }) => triedOn)),
       before: once(all.flatMap(({ before }) => before)),
       after: once(all.flatMap(({ after }) => after)),
     };
-    return { ...joined, isSettled: afterOf(joined).conclusion !== 'undecided' };
+    const { conclusion } = afterOf(joined);
+    return {
+      ...joined,
+      isSettled: conclusion === 'occurs' || (conclusion === 'gone' && passesLeft(joined, beforeOf(joined)) === 0),
+    };
   });
 }
 
 /** One line for each failure, and what to do about those that are undecided. */
 export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvidence {
-  const { tried = [], measures = false } = proof ?? {};
-  const results = tried.map((each) => ({ each, after: afterOf(each) }));
-  const summary = results.map(({ each, after }) => `${nameOf(each.failure)}${describe(each, after)}`).join('\n');
+  const { tried = [], measures = false, isConfirmed } = proof ?? {};
+  const results = tried.map((each) => ({ each, after: afterOf(each), ...conclusionOf(each, isConfirmed) }));
+  const summary = results
+    .map(({ each, after, why }) =>
+      [
+        `${nameOf(each.failure)}${describe(each, after, why)}`,
+        describeMoved(each.after),
+        describeChanges(changesBetween(each.failedOn, each.triedOn)),
+      ]
+        .filter(Boolean)
+        .join(' '),
+    )
+    .join('\n');
   if (results.some(({ after }) => after.failed > 0 || after.others.length > 0)) return { verdict: 'invalid', summary };
-  const open = results.filter(({ after }) => after.conclusion === 'undecided');
+  const open = results.filter(({ conclusion }) => conclusion === 'undecided');
   if (open.length === 0) return { verdict: 'valid', summary };
-  const ways = open.map(({ each }) => wayOn(each, measures, `npx --no assay hunt ${system}`));
+  const ways = open.map(({ each, obstacle }) =>
+    obstacle ? WAYS_PAST[obstacle] : wayOn(each, measures, `npx --no assay hunt ${system}`),
+  );
   return { verdict: 'unknown', summary, wayOut: [...new Set(ways)].join(' ') };
 }
 
 /** What the tries of the new build will cost. */
 export function describePlan(tried: TriedFailure, tryMs: number | undefined): string {
-  const { reached } = neededAfter(beforeOf(tried));
+  const before = beforeOf(tried);
+  const reached = Math.max(neededAfter(before).reached, knowsRate(tried) ? passesOf(NO_TRIES, before).forTenth : 0);
   const time = tryMs
     ? ` These attempts take at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
     : '';
   return `${nameOf(tried.failure)}: ${tries(reached)} must reach the situation that triggered the bug, without failing.${time} ${describeBefore(tried)}`;
 }
 
-function describe(tried: TriedFailure, after: Measurement): string {
+/** @param obstacle why no number of passes shows a fix */
+function describe(tried: TriedFailure, after: Measurement, obstacle: string | undefined): string {
   const others = after.others.map(({ failure, tries: seen }) => `${nameOf(failure)} in ${tries(seen)}`);
   const beside = others.length > 0 ? ` There is another violation: ${enumerated(others)}.` : '';
   if (after.failed > 0)
     return ` is still there: it occurred in ${grouped(after.failed)} of ${tries(after.tries)}.${beside}`;
-  if (after.conclusion === 'gone') return ` is gone, with a confidence of ${describeGone(tried, after)}${beside}`;
+  if (obstacle) return ` is undecided, because ${obstacle}. It did not occur in ${tries(after.tries)}.${beside}`;
+  if (after.conclusion === 'gone') return ` ${describeGone(tried, after)}${beside}`;
   if (after.tries === 0) return ' was not tried.';
   return ` is undecided. ${describeUndecided(tried, after)}${beside}`;
 }
 
 function describeGone(tried: TriedFailure, after: Measurement): string {
-  const before = beforeOf(tried);
-  const confidence = confidenceOf(luckOf(after, before));
-  const evidence =
-    lacking(after, before).otherCourse > 0
-      ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
-      : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. Another ${tries(after.wide)} at a different pace passed too.`;
-  return `${confidence}. ${evidence} ${describeBefore(tried)}`;
+  const { passes, forTenth, isOtherCourse } = passesOf(after, beforeOf(tried));
+  const evidence = !isOtherCourse
+    ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
+    : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. Another ${tries(after.wide)} at a different pace passed too.`;
+  const tenth = knowsRate(tried) ? ` ${describeTenth(passes, forTenth)}` : '';
+  const isShort = knowsRate(tried) && passes < forTenth;
+  const further = isShort && !tried.isSettled ? ' To make them, continue with --resume.' : '';
+  return `${isShort ? 'no longer occurs at its old rate' : 'is gone'}. ${evidence} ${describeBound(passes)}${tenth}${further} ${describeBefore(tried)}`;
 }
 
 function describeUndecided(tried: TriedFailure, after: Measurement): string {
@@ -105,7 +161,7 @@ function describeUndecided(tried: TriedFailure, after: Measurement): string {
   if (isRare(tried)) return `${clean}, but that is weak evidence. ${describeBefore(tried)}`;
   const miss = commonestMiss(tried);
   const needed = `${grouped(after.reached)} with other timings reached the situation that triggered the bug, and the proof needs ${grouped(neededAfter(before).reached)}`;
-  return `${clean}, but only ${needed}.${miss ? ` In other attempts, ${miss}.` : ''} ${describeBefore(tried)}`;
+  return `${clean}, but only ${needed}.${after.reached > 0 ? ` ${describeBound(after.reached)}` : ''}${miss ? ` In other attempts, ${miss}.` : ''} ${describeBefore(tried)}`;
 }
 
 function describeBefore({ assumed, before }: TriedFailure): string {

@@ -5,9 +5,19 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import type { NumberedTry, ProofState, TriedFailure, Try } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
-import { type Build, isTooRare, measureNew, measureOld, type TryId, triesOf } from '../../changed/builds.js';
+import {
+  type Build,
+  isTooRare,
+  measureNew,
+  measureOld,
+  measureToTenth,
+  type TryId,
+  triesOf,
+} from '../../changed/builds.js';
 import { measurementOf } from '../../changed/measurement.js';
+import { MovedLocations } from '../../changed/moved-locations.js';
 import { independent, wide } from '../../changed/nearby.js';
+import type { WatchedTry } from '../../changed/one-try.js';
 import { limitsFor, requestOfTry } from '../../changed/try-request.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
@@ -16,7 +26,8 @@ import { MOST_AT_ONCE } from '../../shrink/side-by-side.js';
 import { oneRun, type Peek, type Strategy, type Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
 import { REPEAT } from './conclude-proof.js';
-import { beforeOf, describePlan, progressOfTries } from './conclude-tries.js';
+import { afterOf, beforeOf, conclusionOf, describePlan, knowsRate, progressOfTries } from './conclude-tries.js';
+import { oneBuild } from './one-build.js';
 
 export type NearbyEnvironment = CampaignEnvironment & { readonly budget: TimeBudget };
 
@@ -61,20 +72,32 @@ export class NearbyStrategy implements Strategy {
     await proving;
   }
 
+  /** Each failure gets its result first. The rest of the budget then goes into ruling out lower rates. */
   private async proveAll(peek: Peek): Promise<void> {
-    for (const tried of this.proof.tried ?? []) {
-      if (!tried.isSettled) await this.prove(tried, peek);
+    const { tried: all = [], measures, isConfirmed } = this.proof;
+    const parts = this.record.shard?.of;
+    const open = all.filter(({ isSettled }) => !isSettled).map((tried) => ({ tried, build: this.newBuild(tried) }));
+    for (const { tried, build } of open) {
+      await this.prove(tried, build, peek);
+      if (this.isStopped) return;
+      tried.isSettled = measures || !knowsRate(tried) || conclusionOf(tried, isConfirmed, parts).conclusion !== 'gone';
+    }
+    for (const { tried, build } of open.filter((each) => !each.tried.isSettled)) {
+      const mostTries = limitsFor(tried.options, this.environment).toTenth;
+      await measureToTenth(this.changed(tried), { ...build, mostTries }, beforeOf(tried), afterOf(tried).wide, parts);
       if (this.isStopped) return;
       tried.isSettled = true;
     }
   }
 
-  private async prove(tried: TriedFailure, peek: Peek): Promise<void> {
+  private changed({ options }: TriedFailure): RunOptions {
+    return { ...options, systemOptions: { ...options.systemOptions, ...this.proof.systemOptions } };
+  }
+
+  private async prove(tried: TriedFailure, build: Build, peek: Peek): Promise<void> {
     const { proof, record, environment } = this;
     const { index = 1, of: parts = 1 } = record.shard ?? {};
-    const { options } = tried;
-    const changed = { ...options, systemOptions: { ...options.systemOptions, ...proof.systemOptions } };
-    const build = this.newBuild(tried, changed);
+    const [{ options }, changed] = [tried, this.changed(tried)];
     if (proof.measures) {
       const mostTries = Math.ceil((proof.runs - index + 1) / parts);
       await triesOf(changed, build, { mostTries, isEnough: () => false });
@@ -104,7 +127,9 @@ export class NearbyStrategy implements Strategy {
           if (signal.aborted || !budget.hasTime()) return undefined;
           const request = this.requestOf(tried, timed, id);
           const position = { number: 0, of: 0, title: `before the change: ${request.title}` };
-          return await peek({ ...request, keeps: 'never' }, (progress) => onProgress?.(progress, position));
+          return this.outcomeOf(
+            await peek({ ...request, keeps: 'never' }, (progress) => onProgress?.(progress, position)),
+          );
         }),
     };
     onPlan?.(`${nameOf(failure)}: measuring how often it occurs without the change, in up to ${limits.old} attempts.`);
@@ -118,7 +143,8 @@ export class NearbyStrategy implements Strategy {
     await measureOld(options, build);
   }
 
-  private newBuild(tried: TriedFailure, changed: RunOptions): Build {
+  private newBuild(tried: TriedFailure): Build {
+    const [changed, locations] = [this.changed(tried), new MovedLocations()];
     const { index = 1, of: parts = 1 } = this.record.shard ?? {};
     const pace = this.pace(changed);
     return {
@@ -129,7 +155,15 @@ export class NearbyStrategy implements Strategy {
         const number = kind === 'close' ? own : pace.from + (own - pace.from) * parts + index - 1;
         const options = number === own ? timed : (kind === 'wide' ? wide : independent)(changed, number);
         const id = { number, ...(kind && { kind }) };
-        return this.once(tried.after, id, () => this.inTurn(this.requestOf(tried, options, id)));
+        return this.once(tried.after, id, () =>
+          locations.attempt(options, async (run, where) => {
+            const played = this.outcomeOf(await this.inTurn(this.requestOf(tried, run, id, where)));
+            // A run that could not start does not know its program.
+            if (played?.setup && (played.outcome !== 'missed' || played.isUnchecked))
+              tried.triedOn = oneBuild([tried.triedOn, played.setup]);
+            return played;
+          }),
+        );
       },
     };
   }
@@ -149,23 +183,29 @@ export class NearbyStrategy implements Strategy {
   private async once(
     made: NumberedTry[],
     id: TryId,
-    perform: () => Promise<RunSummary | undefined>,
+    perform: () => Promise<WatchedTry | undefined>,
   ): Promise<Try | undefined> {
     const earlier = made.find(({ kind, number }) => kind === id.kind && number === id.number);
     if (earlier || this.isStopped) return earlier;
-    const run = await perform();
-    if (!run || isInterrupted(run)) {
+    const played = await perform();
+    if (!played) {
       this.isStopped = true;
       return undefined;
     }
+    const { setup: _, awaited: __, told: ___, ...tried } = played;
+    made.push({ ...tried, ...id });
+    this.record.progress = progressOfTries(this.proof, this.record.shard?.of);
+    return made.at(-1);
+  }
+
+  /** Undefined if the run was not made, or not finished. */
+  private outcomeOf(run: RunSummary | undefined): WatchedTry | undefined {
+    if (!run || isInterrupted(run)) return undefined;
     this.took.ms += run.wallMs;
     this.took.tries++;
     const { other, ...tried } = run.tried ?? { outcome: 'missed', why: run.headline };
     // The campaign may have excused it, or know it.
-    const counts = run.verdict === 'invalid' && !run.isKnown && other && { other: run.failure ?? other };
-    made.push({ ...tried, ...counts, ...id });
-    this.record.progress = progressOfTries(this.proof, this.record.shard?.of);
-    return made.at(-1);
+    return { ...tried, ...(run.verdict === 'invalid' && !run.isKnown && other && { other: run.failure ?? other }) };
   }
 
   private inTurn(request: RunRequest): Promise<RunSummary | undefined> {
@@ -176,8 +216,12 @@ export class NearbyStrategy implements Strategy {
     });
   }
 
-  private requestOf({ failure }: TriedFailure, options: RunOptions, { kind, number }: TryId): RunRequest {
+  private requestOf({ failure }: TriedFailure, options: RunOptions, { kind, number }: TryId, where = ''): RunRequest {
     const timing = number === 0 ? 'its own timing' : `${kind ? `${kind} ` : ''}timing ${number % TIMINGS_OF_SEED}`;
-    return requestOfTry(failure, options, `the schedule of ${nameOf(failure)} with ${timing} (${options.backend})`);
+    return requestOfTry(
+      failure,
+      options,
+      `the schedule of ${nameOf(failure)} with ${timing}${where} (${options.backend})`,
+    );
   }
 }

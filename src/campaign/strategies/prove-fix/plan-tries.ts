@@ -38,13 +38,21 @@ export async function planTries(
   const { failure, options, before = [] } = seen;
   const changed = { ...options, systemOptions: { ...options.systemOptions, ...given } };
   const newHash = await hashOf(changed, environment.catalogue);
-  const isSame = (hash: string | undefined) => hash !== 'missing' && !differsAtAll(seen.programHash, hash);
+  const isSame = (hash: string | undefined) => hash !== 'missing' && !differsAtAll(seen.failedOn?.programHash, hash);
   const hasOptions = Object.entries(given).some(([name, value]) => value !== options.systemOptions[name]);
   const oldHash = hasOptions ? await hashOf(options, environment.catalogue).catch(orMissing) : newHash;
   const hasOld = hasOptions && isSame(oldHash);
   const shrunk = hasOld ? await shrunkFirst(seen, environment) : undefined;
-  const tried = { failure, options: shrunk ?? options, before: [], after: [], isSettled: false };
-  if (givenRate !== undefined) return { ...tried, assumed: { rate: givenRate, why: '--failure-rate says so' } };
+  const tried = {
+    failure,
+    options: (shrunk ?? seen).options,
+    failedOn: (shrunk ?? seen).failedOn,
+    before: [],
+    after: [],
+    isSettled: false,
+  };
+  if (givenRate !== undefined)
+    return { ...tried, assumed: { rate: givenRate, why: '--failure-rate says so', isGiven: true } };
   const isMeasured = before.filter(({ outcome }) => outcome === 'failed').length > 1;
   if (isMeasured || (!hasOld && before.length >= TELLING_TRIES)) return { ...tried, before, isInherited: true };
   if (hasOld) return tried;
@@ -68,7 +76,7 @@ function orMissing(error: unknown): string {
 async function shrunkFirst(
   { unshrunk, failure, options }: FailureToTry,
   { catalogue, store, signal, budget, shard, jobs = 1, onPlan, onProgress }: NearbyEnvironment,
-): Promise<RunOptions | undefined> {
+): Promise<FailureToTry | undefined> {
   const found = await unshrunk?.readRecord();
   if (!found?.virtualTime || shard || store.named(found.id).length === 0) return undefined;
   onPlan?.(`${nameOf(failure)}: shrinking its run first, so that attempts are short.`);
@@ -90,5 +98,5 @@ async function shrunkFirst(
     onPlan?.(`${gaveUp} If the attempts take too long, run \`${further}\`, and pass the shrunk run to prove-fix.`);
   const shrunk = story && (await failureInRun(store.open(story.runId), failure));
   // The tries look for this failure, so a run that was shrunk to a related one does not serve.
-  return shrunk && shrunk.failure.rule === failure.rule ? shrunk.options : undefined;
+  return shrunk && shrunk.failure.rule === failure.rule ? shrunk : undefined;
 }

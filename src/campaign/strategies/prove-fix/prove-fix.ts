@@ -10,20 +10,26 @@ import { mayRepeat } from '../../../results/verdict/unknowns.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { withOptions } from '../../../run/record/replay-command.js';
+import { setupOfRun } from '../../../run/record/setup.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { namesFix } from '../../changed/changes.js';
 import { cleanRunsNeeded } from '../../changed/clean-runs.js';
+import { whyUnchecked } from '../../changed/unchecked.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import type { RunRequest } from '../../run-request.js';
+import type { RunSummary } from '../../run-summary.js';
 import { oneRun, type Strategy, type Turn } from '../../strategy.js';
 import { withBudget } from '../../time-budget.js';
-import { hasRunsLeft, MOST_REPLACED, REPEAT } from './conclude-proof.js';
+import { hasRunsLeft, MOST_REPLACED, REPEAT, runsForTenth, whyUncheckedAgain } from './conclude-proof.js';
 import { NearbyStrategy } from './nearby-strategy.js';
+import { oneBuild } from './one-build.js';
 import { planTries } from './plan-tries.js';
 import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 
-export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures' | 'systemOptions'> {
+export interface ProofPlan
+  extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures' | 'systemOptions' | 'isConfirmed'> {
   readonly failure: SeenFailure;
   readonly seed: number;
   /** The flags that gave `systemOptions`. */
@@ -34,6 +40,9 @@ export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' |
 
 /** Assumed share of runs that fail, if only one run is known. */
 export const ASSUMED_RATE = 0.1;
+
+/** Each run of a proof by seeds is stored, so it makes no more than these only to rule out a tenth of the rate. */
+const MOST_FOR_TENTH = 500;
 
 /**
  * Plans the runs that show whether a failure is gone.
@@ -47,11 +56,14 @@ export function planProof(
 ): ProofPlan {
   const rate = given.rate === undefined && failure.seen ? failure.seen : { assumed: given.rate ?? ASSUMED_RATE };
   const needed = cleanRunsNeeded(rate);
+  // A rate that Assay only assumes is low already.
+  const isKnown = given.rate !== undefined || failure.seen !== undefined;
+  const forTenth = isKnown ? Math.min(MOST_FOR_TENTH, runsForTenth(rate)) : 0;
   return {
     failure,
     rate,
     needed,
-    runs: given.runs ?? needed,
+    runs: given.runs ?? Math.max(needed, forTenth),
     measures: given.runs !== undefined,
     seed: given.seed,
     givenRate: given.rate,
@@ -71,19 +83,27 @@ export async function proveFix(plan: ProofPlan, given: CampaignEnvironment): Pro
   const { catalogue, store, shard } = environment;
   requireJobs(environment);
   const [first] = failure.failed as [SeenRun];
-  const { judgesService: _, ...options } = changed(first, plan);
+  const { options } = requestOf(changed(first, plan));
   const planned = await planRun(options, catalogue);
   const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
   const again = failure.nearby ? [] : failure.failed.map((run) => requestOf(run, AGAIN).title);
   const tried: TriedFailure[] = [];
   for (const each of failure.nearby ?? []) tried.push(await planTries(each, plan, environment));
+  const isNamed = failure.failed.every((run) => namesFix(run.systemOptions, changed(run, plan).systemOptions));
   const { folder, record } = createCampaign(store, {
     system,
     profile: 'prove-fix',
     seed,
     command: commandOf(plan),
     backends: [...new Set([...failure.failed, ...failure.population].map(({ backend }) => backend))],
-    proof: { ...state, failed: failure.id, causes: [...failure.causes], again, ...(failure.nearby && { tried }) },
+    proof: {
+      ...state,
+      failed: failure.id,
+      causes: [...failure.causes],
+      again,
+      ...(isNamed && { isConfirmed: true }),
+      ...(failure.nearby ? { tried } : { failedOn: first.failed?.on }),
+    },
     ...(words && { words }),
     ...(shard && { shard }),
   });
@@ -139,21 +159,15 @@ class RepeatStrategy implements Strategy {
   *turns(): Generator<Turn | 'wait'> {
     const { failure, runs, measures } = this.plan;
     const { shard } = this.record;
-    const made = titlesMade(this.record);
-    function* turnsOf(requests: readonly RunRequest[]): Generator<Turn | 'wait'> {
-      for (const request of requests)
-        if (!made.has(request.title)) yield { propose: oneRun(() => request), learn() {} };
-      // Wait for the results of these runs, which decide whether more are needed.
-      yield 'wait';
-    }
-    yield* turnsOf(
-      failure.failed
-        .filter((_, index) => isOfShard(index, shard))
-        .map((run) => requestOf(changed(run, this.plan), AGAIN)),
+    const own = failure.failed.filter((_, index) => isOfShard(index, shard));
+    yield* this.turnsOf(
+      own.map((run) => changed(run, this.plan)),
+      AGAIN,
     );
+    if (whyUncheckedAgain(this.record.proof)) return;
     let numbers = Array.from({ length: runs }, (_, number) => number).filter((number) => isOfShard(number, shard));
     for (let spare = measures ? 0 : (MOST_REPLACED - 1) * numbers.length; numbers.length > 0; spare -= numbers.length) {
-      yield* turnsOf(numbers.map((number) => this.drawn(number)));
+      yield* this.turnsOf(numbers.map((number) => this.drawn(number)));
       // A replacement run stays in the shard of the run that it replaces.
       numbers = numbers
         .filter((number) => this.isReplaced(number))
@@ -162,14 +176,35 @@ class RepeatStrategy implements Strategy {
     }
   }
 
-  private drawn(number: number): RunRequest {
+  private *turnsOf(runs: readonly SeenRun[], prefix?: string): Generator<Turn | 'wait'> {
+    const made = titlesMade(this.record);
+    for (const seen of runs) {
+      const request = requestOf(seen, prefix);
+      if (!made.has(request.title)) yield { propose: oneRun(() => request), learn: ([run]) => this.learn(seen, run) };
+    }
+    // Wait for the results of these runs, which decide whether more are needed.
+    yield 'wait';
+  }
+
+  private learn({ failed }: SeenRun, run: RunSummary | undefined): void {
+    const { proof } = this.record;
+    if (!proof || !failed || !run?.record || run.stoppedBy) return;
+    // The runs of a campaign have different options, so only those like its first failed run are compared.
+    if (failed === this.plan.failure.failed[0]?.failed)
+      proof.triedOn = oneBuild([proof.triedOn, setupOfRun(run.record)]);
+    const why = run.verdict === 'valid' && whyUnchecked(run.record, failed.failure, failed.on);
+    if (why) proof.unchecked = { ...proof.unchecked, [run.title]: why };
+  }
+
+  private drawn(number: number): SeenRun {
     const seen = this.population[number % this.population.length] as SeenRun;
-    return requestOf({ ...changed(seen, this.plan), seed: hash32(`prove-fix #${number}`, this.plan.seed) });
+    return { ...changed(seen, this.plan), seed: hash32(`prove-fix #${number}`, this.plan.seed) };
   }
 
   private isReplaced(number: number): boolean {
-    const { title, options } = this.drawn(number);
-    const { runs, varied = [] } = this.record;
+    const { title, options } = requestOf(this.drawn(number));
+    const { runs, varied = [], proof } = this.record;
+    if (proof?.unchecked?.[title]) return true;
     const isExcused = varied.some((run) => run.title === title);
     return (
       isExcused || mayRepeat(runs.find((run) => run.title === title)?.doubt, traitsOf(options.backend, this.catalogue))
@@ -181,7 +216,7 @@ function changed(run: SeenRun, { systemOptions }: ProofPlan): SeenRun {
   return { ...run, systemOptions: { ...run.systemOptions, ...systemOptions } };
 }
 
-function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequest {
+function requestOf({ judgesService, failed: _, ...options }: SeenRun, prefix = ''): RunRequest {
   const workload = withOptions(options.workload, options.workloadOptions);
   const nemeses = options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(' + ') || 'none';
   const title = `${prefix}${workload} × ${nemeses} (${options.backend}, seed ${options.seed})`;
@@ -189,11 +224,11 @@ function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequ
 }
 
 /** The command that makes the same runs again. */
-function commandOf({ failure, rate, runs, measures, seed, systemFlags = [] }: ProofPlan): string {
-  const isDefaultRate = !('assumed' in rate) || (failure.seen === undefined && rate.assumed === ASSUMED_RATE);
+function commandOf({ failure, runs, measures, seed, givenRate, isConfirmed, systemFlags = [] }: ProofPlan): string {
   const flags = [
-    ...(isDefaultRate ? [] : [`--failure-rate ${rate.assumed}`]),
+    ...(givenRate === undefined ? [] : [`--failure-rate ${givenRate}`]),
     ...(measures ? [`--runs ${runs}`] : []),
+    ...(isConfirmed ? ['--confirm-fix'] : []),
     `--seed ${seed}`,
     ...systemFlags,
   ];

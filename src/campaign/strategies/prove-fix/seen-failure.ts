@@ -4,13 +4,15 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { CAMPAIGN_FILES, type CampaignRun } from '../../../results/store/campaign-record.js';
 import { campaignIn, openCampaign } from '../../../results/store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../../results/store/results.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
+import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
 import { isScheduleFile } from '../../../results/store/schedule-file.js';
+import type { Setup } from '../../../results/store/setup.js';
 import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
-import { failureOf, nameOf, sameFailure } from '../../../results/verdict/failure.js';
+import { type Failure, failureOf, firstFailureOf, nameOf, sameFailure } from '../../../results/verdict/failure.js';
 import { causeNameOf } from '../../../results/verdict/findings.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
+import { setupOfRun } from '../../../run/record/setup.js';
 import {
   type FailureToTry,
   failureInFile,
@@ -21,7 +23,11 @@ import {
 } from './tried-failures.js';
 
 /** The options of a run, and whether its campaign counted slow service as a failure. Default: it did. */
-export type SeenRun = RunOptions & Pick<CampaignRun, 'judgesService'>;
+export type SeenRun = RunOptions &
+  Pick<CampaignRun, 'judgesService'> & {
+    /** Only for a run that failed. */
+    readonly failed?: { readonly failure: Failure; readonly on: Setup } | undefined;
+  };
 
 /** A failure that a run or a campaign showed. */
 export interface SeenFailure {
@@ -79,18 +85,22 @@ async function failureOfRun(store: ResultsStore, name: string, bySeeds: boolean)
   const run = await folder.readRecord();
   if (run.verdict !== 'invalid') throw noViolation(run.id);
   if (!bySeeds && needsSchedule(run)) return toTry(run.id, [await failureInRun(folder)]);
-  const options = [
-    {
-      ...relocated(storedOptions({ ...run, options: optionsToRepeat(run) }), run),
-      judgesService: inItsCampaign(folder)?.judgesService,
-    },
-  ];
+  const options = [relocated(seenRun(run, inItsCampaign(folder)), run)];
   return {
     id: run.id,
     causes: [causeNameOf(run) ?? 'violation'],
     seen: undefined,
     failed: options,
     population: options,
+  };
+}
+
+function seenRun(run: RunRecord, listed: CampaignRun | undefined): SeenRun {
+  const failure = listed?.failure ?? firstFailureOf(run);
+  return {
+    ...storedOptions({ ...run, options: optionsToRepeat(run) }),
+    judgesService: listed?.judgesService,
+    failed: failure && { failure, on: setupOfRun(run, failure) },
   };
 }
 
@@ -111,8 +121,8 @@ async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boo
   );
   if (ofBugs.length > 0) return toTry(record.id, await Promise.all(ofBugs));
   if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
-  const { tried, systemOptions = {} } = record.proof ?? {};
-  const open = failuresOfProof(tried ?? [], systemOptions);
+  const { tried } = record.proof ?? {};
+  const open = failuresOfProof(record.proof ?? {});
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
   const folderOf = ({ runId }: CampaignRun) => new RunFolder(join(results, runId));
   if (open.length > 0) {
@@ -134,10 +144,8 @@ async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boo
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
     backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
   const drawn = record.runs.filter(isDrawn);
-  const optionsOf = async (listed: CampaignRun): Promise<SeenRun> => {
-    const [run, { judgesService }] = [await folderOf(listed).readRecord(), listed];
-    return { ...storedOptions({ ...run, options: optionsToRepeat(run) }), judgesService };
-  };
+  const optionsOf = async (listed: CampaignRun): Promise<SeenRun> =>
+    seenRun(await folderOf(listed).readRecord(), listed);
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));
   const varied = (record.varied ?? []).filter(
     ({ verdict, options }) => verdict === 'valid' && backends.has(options.backend),

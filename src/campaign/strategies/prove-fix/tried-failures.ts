@@ -6,19 +6,18 @@ import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
 import { episodesIn, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { TriedFailure } from '../../../results/store/strategy-states.js';
+import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
+import { setupOfRun, setupOfSchedule, withFailedOn } from '../../../run/record/setup.js';
 import { withSteps } from '../../changed/decisive-moment.js';
 import { readFailingRun } from '../../shrink/attempt.js';
 import { endingAt } from '../../shrink/simpler-schedules.js';
-import { afterOf } from './conclude-tries.js';
+import { conclusionOf } from './conclude-tries.js';
 
 /** A failure that is proved over nearby timings. */
-export interface FailureToTry extends Pick<TriedFailure, 'failure' | 'options'> {
-  /** The hash of the program that had it. */
-  readonly programHash?: string | undefined;
+export interface FailureToTry extends Pick<TriedFailure, 'failure' | 'options' | 'failedOn'> {
   /** Tries that an earlier proof made while it was still there. */
   readonly before?: TriedFailure['before'];
   /** Its run, if that has episodes and was not shrunk. */
@@ -37,8 +36,8 @@ export function needsSchedule({ options }: Pick<RunRecord, 'options'>): boolean 
 export async function failureInFile(file: string): Promise<FailureToTry> {
   const beside = await new RunFolder(dirname(file)).readRecord().catch(() => ({}));
   const options = relocated(await readScheduleFile(file), beside);
-  const { shows: failure, programHash } = options.schedule;
-  if (failure) return { failure, options, programHash };
+  const { shows: failure } = options.schedule;
+  if (failure) return { failure, options, failedOn: setupOfSchedule(options) };
   throw new AssayError(
     'bad-argument',
     `${file} names no violation, so there is no fix to prove`,
@@ -54,16 +53,16 @@ export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise
   // A run may have been shrunk to a related failure.
   const isReplaced = wanted && shown && schedule && !showsFailure(record, wanted);
   const failure = (!isReplaced && wanted) || (shown as Failure);
-  const { programHash } = record.facts;
+  const failedOn = setupOfRun(record, failure);
   const own = relocated(storedOptions({ ...record, options: optionsToRepeat(record) }), record);
-  if (!needsSchedule(record)) return { failure, options: own, programHash };
+  if (!needsSchedule(record)) return { failure, options: own, failedOn };
   const options = schedule ? { ...own, schedule } : await untilViolation(folder, failure);
   // In real time, no two runs have the same operations.
   const steps = record.virtualTime ? await withSteps(options.schedule, folder, failure) : options.schedule;
   return {
     failure,
-    options: { ...options, schedule: { ...steps, shows: failure } },
-    programHash,
+    options: withFailedOn({ ...options, schedule: { ...steps, shows: failure } }, record),
+    failedOn,
     ...(!schedule && { unshrunk: folder }),
   };
 }
@@ -74,7 +73,7 @@ export async function untilViolation(folder: RunFolder, failure: Failure, fromUs
   const endUs = 1000 * Math.ceil(Math.max(0, atUs) / 1000) + usFromMs(MARGIN_MS);
   const ended = endUs < usFromMs(scheduled.timeLimitMs) ? endingAt(scheduled, endUs) : scheduled;
   const { operations: _, ...untimed } = ended.schedule;
-  return record.virtualTime ? ended : { ...ended, schedule: untimed };
+  return withFailedOn(record.virtualTime ? ended : { ...ended, schedule: untimed }, record);
 }
 
 /**
@@ -99,13 +98,17 @@ export function failuresOfSearch({ id, failures = [] }: CampaignRecord, results:
 }
 
 /** The failures that an earlier proof did not find gone. If it still saw one, its tries tell how often that occurs. */
-export function failuresOfProof(tried: readonly TriedFailure[], changed: RunOptions['systemOptions']): FailureToTry[] {
+export function failuresOfProof({
+  tried = [],
+  systemOptions: changed,
+  isConfirmed,
+}: Partial<ProofState>): FailureToTry[] {
   return tried.flatMap((each) => {
-    const { failure, options, after } = each;
-    const { conclusion } = afterOf(each);
-    if (conclusion !== 'occurs') return conclusion === 'gone' ? [] : { failure, options };
+    const { failure, options, after, failedOn, triedOn } = each;
+    const { conclusion } = conclusionOf(each, isConfirmed);
+    if (conclusion !== 'occurs') return conclusion === 'gone' ? [] : { failure, options, failedOn };
     const before = after.filter(({ kind }) => kind === undefined);
     const own = { ...options, systemOptions: { ...options.systemOptions, ...changed } };
-    return { failure, options: own, before };
+    return { failure, options: own, before, failedOn: triedOn };
   });
 }

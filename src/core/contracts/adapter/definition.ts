@@ -91,7 +91,7 @@ type WrittenObservation<Options, Prepared> = EitherWayBut<
  */
 export interface WrittenSystem<Schema extends OptionsSchema = OptionsSchema, Prepared = unknown>
   extends Pick<System<Schema, Prepared>, 'name'>,
-    Partial<Pick<System<Schema, Prepared>, 'description' | 'options' | 'status' | 'traceCheckers'>>,
+    Partial<Pick<System<Schema, Prepared>, 'formerNames' | 'description' | 'options' | 'status' | 'traceCheckers'>>,
     Pick<System<Schema, Prepared>, 'companions'>,
     EitherWay<Partial<Pick<System, 'offers' | 'defaultNodes' | 'testCommands'>>, z.output<Schema>>,
     WrittenPromises<z.output<Schema>>,

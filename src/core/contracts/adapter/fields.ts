@@ -140,6 +140,7 @@ const { consistency: _, ...OTHER_PROMISES } = GROUPS.promises;
 export const SYSTEM_FIELDS: Fields = {
   ...({
     name: TEXT,
+    formerNames: TEXTS,
     description: { schema: z.string(), is: 'a text' },
     options: { schema: z.custom((given) => 'shape' in Object(given)), is: 'a zod object, z.object({ … })' },
     offers: value({ schema: texts, is: "a list of operations, such as ['read', 'write']" }),

@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { afterNight } from '../../../../src/campaign/bugs/after-night.js';
 import { needOf } from '../../../../src/campaign/bugs/symptoms.js';
-import type { Bug, BugReplay, BugSchedule, Night, Occurrence } from '../../../../src/results/store/bugs.js';
+import {
+  type Bug,
+  type BugReplay,
+  type BugSchedule,
+  isFixConfirmed,
+  type Night,
+  type Occurrence,
+} from '../../../../src/results/store/bugs.js';
 import { failureOf } from '../../../../src/results/verdict/failure.js';
 import { testedLittle } from '../../../../src/results/words/describe-bugs.js';
 import { bug, CRASH, LOST, RUN, schedule } from './sample-bugs.js';
@@ -68,6 +75,41 @@ describe('an accepted bug', () => {
       'new invalid',
       'open valid',
     ]);
+  });
+
+  it('that reads stale values takes no other history that is not linearizable, shrunk or not', () => {
+    const other = shrunk(schedule(3, [], { shows: { ...LOST, rule: 'not-linearizable', needs: [] } }));
+    for (const isUnshrunk of [false, true]) {
+      const stale = schedule(1, [], { shows: { ...LOST, rule: 'stale-read', needs: [] }, isUnshrunk });
+      const { told } = after([{ ...ACCEPTED, schedules: [stale] }], ['occurs'], [{ ...other, tryOf: stale.file }]);
+      expect(told).toEqual(['new invalid', 'open valid']);
+    }
+  });
+
+  it.each(['occurs', 'undecided'] as const)(
+    'keeps its schedule and its symptom from a new bug if its replay is: %s',
+    (replayed) => {
+      const fresh = schedule(2, [], { shows: { ...CRASH, needs: ['power'] }, alsoShows: [POWER.shows] });
+      const { news } = after(
+        [ACCEPTED],
+        [replayed],
+        [shrunk(fresh), shrunk(schedule(3, ['power'], { build: fresh.build }))],
+      );
+      expect(news).toMatchObject([
+        { state: 'new', schedules: [{ file: fresh.file, alsoShows: [] }] },
+        { name: 'a', state: 'open', verdict: 'valid' },
+      ]);
+    },
+  );
+
+  it('keeps a schedule that has its fault and another one apart from a new bug of the same build', () => {
+    const both = [CUT, schedule(3, ['power', 'isolation'], { build: CUT.build })];
+    for (const found of [both, both.toReversed()])
+      expect(after([ACCEPTED], ['occurs'], found.map(shrunk)).told).toEqual([
+        'new invalid',
+        'new invalid',
+        'open valid',
+      ]);
   });
 
   it('that is not shrunk takes only what its own schedule shrinks to', () => {
@@ -155,6 +197,18 @@ describe('an entry', () => {
     expect(parts({ a: 'new' }, { a: 'open', b: 'new' })).toEqual([undefined, undefined]);
     expect(parts({ a: 'new', b: 'new' }, { a: 'fixed', b: 'open' })).toEqual([undefined, undefined]);
   });
+});
+
+it("a returned bug tells and stores tonight's story, and its fix is no longer confirmed", () => {
+  const fixed = bug('a', [CUT, { ...POWER, story: ['Line 7.'] }], { fixed: { at: 'May' }, confirmation: 'We sync.' });
+  const told = { headline: 'Tonight.', story: ['Line 9.'] };
+  const replays = [{ file: POWER.file, conclusion: 'occurs' as const, tries: 1, runId: 'run', told }];
+  const { news, bugs } = afterNight({ bugs: [fixed], history: undefined }, { at: 'June', replays, occurrences: [] });
+  expect(news).toMatchObject([
+    { state: 'returned', runId: 'run', schedules: [{ file: POWER.file, ...told }, { story: [] }] },
+  ]);
+  expect(bugs[0]?.schedules).toMatchObject([{ story: [] }, told]);
+  expect([fixed, ...bugs].map(isFixConfirmed)).toEqual([true, false]);
 });
 
 it('a night with a tenth of the usual operations stands out', () => {

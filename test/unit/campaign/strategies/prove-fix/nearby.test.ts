@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Campaign } from '../../../../../src/campaign/campaign-files.js';
+import type { WatchedTry } from '../../../../../src/campaign/changed/one-try.js';
 import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
@@ -25,7 +26,7 @@ const seen = (...rules: string[]) =>
   );
 const planOf = (...rules: string[]) => ({ ...planProof(seen(...rules), { seed: 1 }), systemOptions: FIX });
 
-type Behaviour = (request: RunRequest) => Try;
+type Behaviour = (request: RunRequest) => WatchedTry;
 const always = (outcome: Try['outcome']) => (): Try => ({ outcome });
 const everyOther: Behaviour = ({ options }) => ({ outcome: (options.schedule?.timing ?? 0) % 2 ? 'passed' : 'failed' });
 
@@ -46,7 +47,7 @@ describe('a proof by other timings', () => {
     const fixesA: Behaviour = ({ tries }) => ({ outcome: tries?.rule === 'A' ? 'passed' : 'failed' });
     const both = await proveFix(planOf('B', 'A'), await environmentOf(fixesA));
     expect(resultOf(both)).toMatch(
-      /^invalid: B is still there.*\nA is gone, .* the failure occurred in 4 of 8 attempts/,
+      /^invalid: B is still there.*\nA is gone\. 90 attempts .* less than 5 % .* the failure occurred in 4 of 8 attempts/,
     );
     expect(resultOf(await proveFix(planOf('A'), await environmentOf(fixesA)))).toMatch(/^valid: A is gone/);
   });
@@ -55,6 +56,40 @@ describe('a proof by other timings', () => {
     const shifted: Behaviour = (request) =>
       request.options.schedule?.timing ? everyOther(request) : { outcome: 'passed' };
     expect(resultOf(await proveFix(planOf('A'), await environmentOf(shifted)))).toMatch(/^invalid: A is still there/);
+  });
+
+  it('finds a failure that has only become rarer', async () => {
+    const rarer: Behaviour = ({ options }) => ({
+      outcome: (options.schedule?.timing ?? 0) % 20 === 19 ? 'failed' : 'passed',
+    });
+    const proof = await proveFix(planOf('A'), await environmentOf(rarer, always('failed')));
+    expect(resultOf(proof)).toMatch(/^invalid: A is still there: it occurred in 1 of 22 attempts/);
+  });
+
+  it('says how far its budget got, and goes on from there with the same build only', async () => {
+    const timings = new Set<string>();
+    const ofBuild =
+      (programHash: string): Behaviour =>
+      ({ title }) => {
+        timings.add(title);
+        return { outcome: 'passed', setup: { programHash, options: {} } };
+      };
+    const short = await environmentOf(ofBuild('code:a'), always('failed'), {
+      budgetMs: 60_000,
+      nowMs: () => (timings.size < 3 + 8 ? 0 : 60_000),
+    });
+    const stopped = await proveFix(planOf('A'), short);
+    expect(resultOf(stopped)).toMatch(
+      /^valid: A no longer occurs at its old rate\. 8 attempts .* less than 44 % .* takes 36 more\. To make them, continue with --resume/,
+    );
+    const resumed = async (programHash: string) =>
+      resumeProof(
+        await openCampaign(short.store, stopped.folder),
+        planOf('A'),
+        await environmentOf(ofBuild(programHash)),
+      );
+    await expect(resumed('code:b')).rejects.toThrow('different builds');
+    expect(resultOf(await resumed('code:a'))).toMatch(/^valid: A is gone\. 44 attempts/);
   });
 
   it('is unknown if the old build fails only at its own timing', async () => {
@@ -77,13 +112,15 @@ describe('a proof by other timings', () => {
       ...(title.includes('with timing 2 ') && { other: failure('crash') }),
     });
     const proof = await proveFix(planOf('A'), await environmentOf(crashesOnce));
-    expect(resultOf(proof)).toMatch(/^invalid: A is gone.* There is another violation: crash in 1 attempt/);
+    expect(resultOf(proof)).toMatch(
+      /^invalid: A no longer occurs at its old rate.* There is another violation: crash in 1 attempt/,
+    );
   });
 
   it('says what it assumes without the old build, or takes the rate from a proof that measured it', async () => {
     const rebuilt = await environmentOf(always('failed'), always('passed'));
     const assumed = await proveFix(planProof(seen('A'), { seed: 1, rate: 0.5 }), rebuilt);
-    expect(resultOf(assumed)).toMatch(/^valid: .* 7 attempts .* assumes that the failure used to occur in 50 %/);
+    expect(resultOf(assumed)).toMatch(/^valid: .* 90 attempts .* assumes that the failure used to occur in 50 %/);
 
     const unfixed = await environmentOf(always('failed'));
     const measured = await proveFix(planProof(seen('A'), { seed: 1, runs: 10 }), unfixed);

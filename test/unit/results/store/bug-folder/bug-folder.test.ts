@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { openBugFolder } from '../../../../../src/campaign/bugs/enter-night.js';
+import { openBugFolder } from '../../../../../src/campaign/bugs/open-folder.js';
 import { readBugFolder, writeBugFolder } from '../../../../../src/results/store/bug-folder.js';
 import { temporaryFolder } from '../../../../support/program.js';
 import { inTurn } from '../../../../support/turns.js';
@@ -63,7 +63,7 @@ it('files that Windows has saved give the same bug, and an empty reason accepts 
 
 it('a folder of another system or of a newer format is refused', async () => {
   const path = written();
-  await expect(openBugFolder(path, 'etcd')).rejects.toThrow('has the bugs of raft, not of etcd');
+  await expect(openBugFolder(path, { name: 'etcd' })).rejects.toThrow('has the bugs of raft, not of etcd');
   const file = join(path, 'a/bug.json');
   writeFileSync(file, readFileSync(file, 'utf8').replace('"format": 1', '"format": 2'));
   await expect(readBugFolder(path)).rejects.toThrow(/bug\.json.*newer version/);

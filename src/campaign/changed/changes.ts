@@ -1,0 +1,77 @@
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { enumerated } from '../../core/kernel/count.js';
+import { comparePrograms, differsAtAll, type ProgramChange } from '../../core/kernel/program-hash.js';
+import type { Setup } from '../../results/store/setup.js';
+import { flagName } from '../../run/record/replay-command.js';
+import { withoutProgram } from '../../run/record/setup.js';
+
+/** What has changed since a failure. */
+export interface Changes {
+  readonly program: ProgramChange;
+  /** Such as "the option --reads". Undefined if none is known, but the older setup does not tell all. */
+  readonly configuration: readonly string[] | undefined;
+  /** "from 0.1.0 to 0.2.0" */
+  readonly assay: string | undefined;
+}
+
+const MOST_CHARACTERS = 100;
+
+/** Undefined unless both setups are known. */
+export function changesBetween(before: Setup | undefined, now: Setup | undefined): Changes | undefined {
+  if (!before || !now) return undefined;
+  const program = comparePrograms(before.programHash, now.programHash);
+  const known = [
+    ...changedOptions(before.options, now.options).map((name) => `the option --${flagName(name)}`),
+    ...changeOfLaunch(before, now),
+    ...(program !== 'changed' && differsAtAll(before.programHash, now.programHash) ? ['the compose file'] : []),
+  ];
+  return {
+    program,
+    configuration: known.length > 0 || before.configuration ? known : undefined,
+    assay: changeOfAssay(before, now),
+  };
+}
+
+/** Whether the options that the user gave for a failure change more than the path of the program. That names them as the fix. */
+export function namesFix(stored: Setup['options'], given: Setup['options']): boolean {
+  return changedOptions(withoutProgram(stored), withoutProgram(given)).length > 0;
+}
+
+/** The names of the options that differ. A flag gives a text where a campaign may have drawn a number. */
+function changedOptions(before: Setup['options'], now: Setup['options']): string[] {
+  const text = (value: unknown): string => (typeof value === 'object' ? canonicalJson(value) : String(value));
+  return Object.keys({ ...before, ...now }).filter((name) => text(before[name]) !== text(now[name]));
+}
+
+/** "Changed since the failure: the option --reads. The program is the same." Undefined if nothing is known. */
+export function describeChanges(changes: Changes | undefined): string | undefined {
+  const { program, configuration = [], assay } = changes ?? {};
+  const changed = [program === 'changed' ? 'the program' : [], configuration, assay ? `Assay (${assay})` : []].flat();
+  if (changed.length === 0) return program === 'same' ? 'The program is the same as at the failure.' : undefined;
+  return `Changed since the failure: ${enumerated(changed)}.${program === 'same' ? ' The program is the same.' : ''}`;
+}
+
+function changeOfLaunch({ configuration: before }: Setup, { configuration: now }: Setup): string[] {
+  if (!before || !now || before.hash === now.hash) return [];
+  const differences = [
+    ...wordsOnlyIn(before.commandLine, now.commandLine, 'without'),
+    ...wordsOnlyIn(now.commandLine, before.commandLine, 'with'),
+  ];
+  return [
+    differences.length > 0
+      ? `the nodes' command line (now ${enumerated(differences)})`
+      : "the nodes' arguments, variables or files",
+  ];
+}
+
+function wordsOnlyIn(one: readonly string[], other: readonly string[], lead: string): string[] {
+  const text = one.filter((word) => !other.includes(word)).join(' ');
+  return text ? [`${lead} \`${text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text}\``] : [];
+}
+
+function changeOfAssay(before: Setup, now: Setup): string | undefined {
+  if (before.assay && now.assay && before.assay !== now.assay) return `from ${before.assay} to ${now.assay}`;
+  return before.revision && now.revision && before.revision !== now.revision
+    ? `from revision ${before.revision} to ${now.revision} of the simulator`
+    : undefined;
+}

@@ -1,0 +1,66 @@
+// Whether a failure is gone. `replay`, `prove-fix` and the folder of bugs all ask here.
+import type { Try } from '../../results/store/strategy-states.js';
+import type { Changes } from './changes.js';
+
+export interface Evidence {
+  readonly tries: readonly Pick<Try, 'outcome' | 'why' | 'isUnchecked'>[];
+  /** Whether so many attempts have passed that the failure no longer occurs at its old rate. */
+  readonly hasEnoughPasses: boolean;
+  readonly changes: Changes | undefined;
+  /** Whether the user has said that a change of the configuration is the fix. */
+  readonly isConfirmed?: boolean | undefined;
+  /** What kept the failure from occurring while the program was still the same. */
+  readonly hiddenBy?: Hider | undefined;
+}
+
+type Hider = 'configuration' | 'assay';
+
+export interface Conclusion {
+  readonly conclusion: 'occurs' | 'gone' | 'undecided';
+  /** What keeps it undecided, however many attempts pass. Absent if more passes would do. */
+  readonly obstacle?: 'unchecked' | 'unconfirmed' | 'only-assay';
+  /** Describes the obstacle, as a clause without a full stop. */
+  readonly why?: string | undefined;
+  /** For the evidence of a later build, which must not take the credit. */
+  readonly hiddenBy?: Hider | undefined;
+}
+
+export function concludeFix(evidence: Evidence): Conclusion {
+  const { tries, hasEnoughPasses, hiddenBy } = evidence;
+  if (tries.some(({ outcome }) => outcome === 'failed')) return { conclusion: 'occurs' };
+  if (tries.every(({ outcome }) => outcome === 'missed')) {
+    const unchecked = tries.find(({ isUnchecked }) => isUnchecked);
+    return { conclusion: 'undecided', hiddenBy, ...(unchecked && { obstacle: 'unchecked', why: unchecked.why }) };
+  }
+  const obstacle = obstacleIn(evidence);
+  return { conclusion: hasEnoughPasses && !obstacle ? 'gone' : 'undecided', ...obstacle };
+}
+
+function obstacleIn({
+  changes,
+  hasEnoughPasses,
+  isConfirmed,
+  hiddenBy,
+}: Evidence): Omit<Conclusion, 'conclusion'> | undefined {
+  const { program, configuration, assay } = changes ?? {};
+  const hasSameConfiguration = configuration?.length === 0;
+  if (program === 'same' && hasSameConfiguration && assay)
+    return { obstacle: 'only-assay', why: 'only Assay has changed, which fixes nothing', hiddenBy: 'assay' };
+  if (isConfirmed) return undefined;
+  if (program !== 'same') {
+    const isHidden = hiddenBy === 'assay' ? assay !== undefined : hiddenBy === 'configuration' && !hasSameConfiguration;
+    return isHidden
+      ? { obstacle: 'unconfirmed', why: 'the failure had stopped occurring before the program changed', hiddenBy }
+      : undefined;
+  }
+  if (configuration?.length)
+    return {
+      obstacle: 'unconfirmed',
+      why: 'only the configuration has changed, which may hide the bug',
+      hiddenBy: 'configuration',
+    };
+  // The change may be in a file that the program reads, or in the adapter's client.
+  return hasEnoughPasses
+    ? { obstacle: 'unconfirmed', why: 'the program has not changed', hiddenBy: assay ? 'assay' : hiddenBy }
+    : undefined;
+}

@@ -1,0 +1,51 @@
+import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { LIVELOCK } from '../../checkers/liveness/checks.js';
+import type { MarkReason } from '../../core/contracts/marks.js';
+import type { AssertionType } from '../../core/history/assertions.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import type { Setup } from '../../results/store/setup.js';
+import { type Failure, isFindingOf, sameName } from '../../results/verdict/failure.js';
+import { REASONS } from '../../results/verdict/reasons.js';
+
+/** The adapter has withdrawn a promise, and the system does what it did before. */
+const WAIVED: readonly MarkReason[] = ['no-promise', 'lossy-design'];
+
+/** A correct program need not reach these. */
+const MAY_BE_UNREACHED: readonly AssertionType[] = ['Unreachable', 'AlwaysOrUnreachable'];
+
+/**
+ * Why the check that had found the failure did not look for it in this run. Undefined if it did. A clause without a full
+ * stop.
+ */
+export function whyUnchecked(
+  { checks, assertions = [] }: Pick<RunRecord, 'checks' | 'assertions'>,
+  failure: Failure,
+  failedOn: Setup | undefined,
+): string | undefined {
+  if (sameName(failure.checker, ASSERTIONS))
+    return wasEvaluated(assertions, failure, failedOn?.assertion)
+      ? undefined
+      : `the assertion ${failure.place === undefined ? '' : `"${failure.place}" `}was never evaluated`;
+  const own = checks.find(({ checker }) => sameName(checker, failure.checker));
+  // A run lists this check only if it has found something.
+  if (!own) return sameName(failure.checker, LIVELOCK) ? undefined : `the check ${failure.checker} did not run`;
+  const { checker, caveat, isPartial, summary, marked = [] } = own;
+  const waived = marked.find(
+    (anomaly) => WAIVED.includes(anomaly.reason) && isFindingOf(failure, { checker, anomaly }),
+  );
+  if (waived) return `the failure occurred, but ${REASONS[waived.reason].because}`;
+  return caveat === 'not-judged' && !isPartial
+    ? `the check ${checker} did not judge the run (${summary.replace(/^Not checked: |\.$/g, '')})`
+    : undefined;
+}
+
+function wasEvaluated(
+  assertions: NonNullable<RunRecord['assertions']>,
+  { place }: Failure,
+  before: Setup['assertion'],
+): boolean {
+  const own = assertions.filter(({ message }) => message === (place ?? message));
+  if (own.length > 0) return own.some(({ wasTrue, type }) => wasTrue > 0 || MAY_BE_UNREACHED.includes(type));
+  // Some SDKs declare nothing. The other assertions are then the only sign that the build has this one.
+  return before !== undefined && MAY_BE_UNREACHED.includes(before.type) && !before.isDeclared && assertions.length > 0;
+}

@@ -1,0 +1,77 @@
+// Records what a run tested, so that a later attempt can tell what has changed since its failure.
+import { createHash } from 'node:crypto';
+import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import { withoutUndefined } from '../../core/kernel/optional.js';
+import { comparePrograms } from '../../core/kernel/program-hash.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { wasBroken } from '../../results/store/assertion-tally.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import type { Failure, Schedule } from '../../results/store/schedule.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import type { Configuration, Setup } from '../../results/store/setup.js';
+import { showsFailure } from '../../results/verdict/failure.js';
+import type { RunPlan } from '../plan/plan-run.js';
+
+/** Undefined if the nodes have no command, or the adapter throws. The run reports that error. */
+export function configurationOf({ system, systemOptions, options }: RunPlan): Configuration | undefined {
+  const { guest, image, program } = nodeTraitsOf(system);
+  const [server, nodes] = [guest ?? image, runNodes(options)];
+  const launches = orUndefined(() => {
+    if (!server) return program && [{ args: program.program(systemOptions).args }];
+    return nodes.map((id) => {
+      const { command, ...settings } = server.command({ id, nodes, options: systemOptions });
+      return { args: command.slice(1), ...settings };
+    });
+  });
+  if (!launches?.[0]) return undefined;
+  // Another checkout of the same project has the same configuration.
+  const anywhere = (text: string): string => text.replaceAll(`${process.cwd()}/`, './');
+  const hash = createHash('sha256')
+    .update(anywhere(canonicalJson(launches)))
+    .digest('hex')
+    .slice(0, 16);
+  return { commandLine: launches[0].args.map((word) => anywhere(String(word))), hash };
+}
+
+/** @param failure what the run has shown */
+export function setupOfRun(
+  { facts, options, configuration, revision, assertions }: RunRecord,
+  failure?: Failure,
+): Setup {
+  const broken = assertions?.find(
+    (each) => failure?.checker === ASSERTIONS && each.message === failure.place && wasBroken(each),
+  );
+  return withoutUndefined({
+    programHash: facts.programHash,
+    options: withoutProgram(options.systemOptions),
+    configuration,
+    assay: facts.assay,
+    revision,
+    assertion: broken && { type: broken.type, isDeclared: broken.isDeclared },
+  });
+}
+
+/** The setup with which a stored schedule has failed. Those of older versions tell only a part of it. */
+export function setupOfSchedule({ systemOptions, schedule: { failedOn, programHash, revision } }: ScheduledRun): Setup {
+  return failedOn ?? { programHash, options: withoutProgram(systemOptions), revision };
+}
+
+/** Notes the run's setup in the schedule, if the run is of a program and has shown the schedule's violation. */
+export function withFailedOn<Options extends RunOptions>(options: Options, record: RunRecord): Options {
+  const { schedule } = options;
+  if (!schedule?.shows || !record.facts.programHash || !showsFailure(record, schedule.shows)) return options;
+  return { ...options, schedule: { ...schedule, failedOn: setupOfRun(record, schedule.shows) } };
+}
+
+/** Whether the schedule may have been recorded with another program, whose functions it then names. */
+export function isOfOtherProgram(schedule: Schedule | undefined, facts: RunRecord['facts']): boolean {
+  return schedule?.programHash !== undefined && comparePrograms(schedule.programHash, facts.programHash) !== 'same';
+}
+
+/** Where the program is does not matter. Its hash tells whether it is another. */
+export function withoutProgram({ bin: _, source: __, ...others }: RunOptions['systemOptions']): Setup['options'] {
+  return others;
+}

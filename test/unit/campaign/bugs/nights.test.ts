@@ -1,0 +1,155 @@
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { Campaign } from '../../../../src/campaign/campaign-files.js';
+import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
+import { pathOfBug } from '../../../../src/results/store/bug-folder.js';
+import { type Bug, symptomsOf } from '../../../../src/results/store/bugs.js';
+import { ResultsStore } from '../../../../src/results/store/results.js';
+import { type Failure, sameFailure } from '../../../../src/results/verdict/failure.js';
+import { sized } from '../../../support/nightly.js';
+import { smallEnvironment } from '../../../support/small-campaign.js';
+import { FLAWS, MadeUpProject, type Trouble } from './made-up-project.js';
+
+/** What the user knows. */
+interface Model {
+  /** By the bug's name: the flaws that it had shown when the user wrote its reason. */
+  readonly accepted: Map<string, number[]>;
+  /** The bugs that were lost since the last night. */
+  readonly lost: Set<string>;
+  /** Whether a night has replayed the bugs on the present program. */
+  isTested: boolean;
+  notes: number;
+}
+
+/** The states and exit codes that the nights had. */
+const reached = new Set<string>();
+
+const flawOf = (failure: Failure): number => FLAWS.findIndex((each) => sameFailure(each, failure));
+
+function step(
+  name: string,
+  run: (model: Model, project: MadeUpProject) => Promise<unknown>,
+  check: (model: Readonly<Model>) => boolean = () => true,
+): fc.AsyncCommand<Model, MadeUpProject> {
+  return { check, run: async (model, project) => void (await run(model, project)), toString: () => name };
+}
+
+/** A step that the user takes with one of the stored bugs. */
+function withBug(name: string, act: (folder: string, bug: Bug, model: Model) => void) {
+  return fc.nat(3).map((index) =>
+    step(`${name} bug ${index}`, async (model, project) => {
+      const bugs = await project.bugs();
+      const bug = bugs[index % bugs.length];
+      if (bug) act(pathOfBug(project.path, bug), bug, model);
+    }),
+  );
+}
+
+/** Checks what must hold after any command, and returns its exit code. */
+async function checked(model: Model, project: MadeUpProject, perform: () => Promise<Campaign>): Promise<number> {
+  const before = await project.bugs();
+  project.shown.clear();
+  const { record, error } = await perform();
+  const exitCode = exitCodeOfCampaign(record, error);
+  const accepted = [...model.accepted.values()].flat();
+  if (exitCode === 0) expect([...project.shown].filter((flaw) => !accepted.includes(flaw))).toEqual([]);
+  if (project.trouble === 'broken build' && (record.search || before.length > 0)) expect(exitCode).not.toBe(0);
+  for (const { name, state, schedules } of record.bugs?.news ?? []) {
+    reached.add(`${state} ${exitCode}`);
+    const isThere = schedules.some(({ shows }) => project.flaws.includes(flawOf(shows)));
+    const wasFixed = before.some((bug) => bug.name === name && bug.fixed);
+    if (isThere && (!wasFixed || (project.trouble === 'none' && record.finished))) expect(state).not.toBe('fixed');
+    if (isThere && !wasFixed && !model.accepted.has(name)) expect(exitCode).not.toBe(0);
+    if (state === 'fixed' && record.search) model.accepted.delete(name);
+  }
+  expect((record.bugs?.missing ?? []).toSorted()).toEqual([...model.lost].sort());
+  if (record.search) model.lost.clear();
+  return exitCode;
+}
+
+const someFlaws = fc.subarray(FLAWS.map((_, index) => index));
+const ways = fc.constantFrom('whole', 'resumed', 'sharded', 'shard lost');
+
+const night = fc.tuple(ways, someFlaws).map(([how, finds]) =>
+  step(`a night (${how}) that looks for [${finds}]`, async (model, project) => {
+    const exitCode = await checked(model, project, () => project.night(how, finds));
+    if (how === 'shard lost') expect(exitCode).not.toBe(0);
+    model.isTested ||= project.trouble === 'none';
+  }),
+);
+
+const STEPS = [
+  night,
+  night,
+  night,
+  fc.constant(step('a pull request', (model, project) => checked(model, project, () => project.pullRequest()))),
+  someFlaws.map((flaws) =>
+    step(`commit [${flaws}]`, async (model, project) => {
+      Object.assign(project, { flaws, trouble: 'none' });
+      model.isTested = false;
+    }),
+  ),
+  // If the program changes together with its configuration, nobody can tell which of them ended a failure.
+  fc.constantFrom<Trouble>('broken build', 'lost option', 'no checks', 'other Assay').map((trouble) =>
+    step(
+      trouble,
+      async (_, project) => Object.assign(project, { trouble }),
+      ({ isTested }) => isTested,
+    ),
+  ),
+  withBug('accept', (folder, bug, model) => {
+    writeFileSync(join(folder, 'reason.txt'), `Reason ${++model.notes}`);
+    if (!bug.fixed) model.accepted.set(bug.name, symptomsOf(bug).map(flawOf));
+  }),
+  fc.oneof(
+    withBug('move', (folder, { name, group }) => {
+      if (group) return;
+      mkdirSync(join(folder, '../disk'), { recursive: true });
+      renameSync(folder, join(folder, '../disk', name));
+    }),
+    withBug('lose', (folder, { name }, { accepted, lost }) => {
+      rmSync(folder, { recursive: true });
+      accepted.delete(name);
+      lost.add(name);
+    }),
+    fc.constant(
+      step('lose all bugs', async ({ accepted, lost }, { path }) => {
+        rmSync(path, { recursive: true, force: true });
+        for (const names of [accepted, lost]) names.clear();
+      }),
+    ),
+  ),
+];
+
+it('over any nights, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
+  const environment = await smallEnvironment();
+  let projects = 0;
+  const property = fc.asyncProperty(
+    someFlaws,
+    fc.commands(STEPS, { maxCommands: 16, size: 'max' }),
+    async (flaws, steps) => {
+      const project = new MadeUpProject({
+        ...environment,
+        store: new ResultsStore(join(environment.store.path, `${++projects}`)),
+      });
+      const model: Model = { accepted: new Map(), lost: new Set(), isTested: true, notes: 0 };
+      project.flaws = flaws;
+      await checked(model, project, () => project.night('whole', flaws.slice(0, 2)));
+      await fc.asyncModelRun(() => ({ model, real: project }), steps);
+
+      Object.assign(project, { flaws: [], trouble: 'none' });
+      expect(await checked(model, project, () => project.pullRequest())).toBe(0);
+      expect(await checked(model, project, () => project.night('whole', []))).toBe(0);
+      expect((await project.bugs()).filter(({ state }) => state !== 'fixed')).toEqual([]);
+
+      project.flaws = flaws;
+      await checked(model, project, () => project.night('whole', []));
+    },
+  );
+  await fc.assert(property, { numRuns: sized(20, 600) });
+  expect([...reached]).toEqual(
+    expect.arrayContaining(['new 1', 'open 0', 'open 1', 'undecided 2', 'fixed 0', 'returned 1']),
+  );
+});
