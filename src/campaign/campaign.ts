@@ -16,6 +16,7 @@ import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
 import type { Progress } from '../run/record/progress.js';
 import { type Campaign, finishCampaign, judgeCampaign, writeCampaign } from './campaign-files.js';
+import { admitRun } from './certificate/one-build.js';
 import type { CampaignEnvironment } from './environment.js';
 import { BugLedger } from './ledgers/bug-ledger.js';
 import { countKnown, enterKnown } from './ledgers/known-ledger.js';
@@ -354,6 +355,7 @@ class Loop {
     const run = await this.pool.perform(
       {
         ...request,
+        ...(this.record.build && { tellsBuild: true }),
         ...(known && { known, patienceMs }),
         ...(request.endsEarly && { goesOn: this.afterFailure() }),
       },
@@ -368,6 +370,7 @@ class Loop {
       },
     );
     addTime(this.record, run.spentMs);
+    admitRun(this.record, run, store);
     return run;
   }
 

@@ -27,6 +27,7 @@ import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { sumOfBugs } from './bugs/enter-night.js';
 import { type Campaign, createCampaign, finishCampaign, judgeCampaign } from './campaign-files.js';
+import { mergedBuild } from './certificate/one-build.js';
 import { sumOfKnown } from './ledgers/known-ledger.js';
 import { CERTIFICATION } from './strategies/certify/conclude-campaign.js';
 import { EXACT } from './strategies/explore/explore.js';
@@ -58,7 +59,8 @@ export interface MergedCampaign extends Campaign {
  * @param folders results folders of the shards, or folders above them
  * @param signKey Ed25519 private key that signs the certificate
  * @param bugFolder the folder of bugs to update. Default: the one that the shards were given.
- * @throws AssayError if there is no shard, if one is there twice, or if they belong to different campaigns
+ * @throws AssayError if there is no shard, if one is there twice, or if they belong to different campaigns. The shards of
+ *   a certification must also have tested one build.
  */
 export async function mergeShards(
   folders: readonly string[],
@@ -88,6 +90,7 @@ export async function mergeShards(
   if (shard === undefined || !(plan ?? search ?? proof)) throw new AssayError('bad-file', `${first.path} has no plan`);
   for (const other of shards) refuseStranger(first, other);
   refuseTwins(shards);
+  const build = plan && (await mergedBuild(shards));
   const parts = shards.map(({ campaign }) => campaign);
   const present = new Set(parts.map((part) => part.shard?.index));
   const missing = Array.from({ length: shard.of }, (_, index) => index + 1).filter((index) => !present.has(index));
@@ -100,6 +103,7 @@ export async function mergeShards(
     ...joinedRuns(parts),
     ...(first.campaign.known && { known: sumOfKnown(parts) }),
     ...(bugs && { bugs }),
+    ...(build && { build }),
     ...rules.merge?.(parts, missing.length === 0),
     caveats: sumOfCaveats(parts.map(caveatsOf)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),

@@ -17,6 +17,7 @@ import { comparing } from '../run/judge/determinism.js';
 import { joinListeners } from '../run/record/listeners.js';
 import { performTrial, type Repeating } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
+import { watchingBuild } from './certificate/current-build.js';
 import { readingOf, sightingsIn } from './keeping.js';
 import { CameTrueObserver } from './observers/came-true.js';
 import { courseObserver } from './observers/course.js';
@@ -61,6 +62,11 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
  * @throws AssayError as `executeRun` does
  */
 export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
+  const perform = (): Promise<RunSummary> => performInFull(request, given);
+  return await (request.tellsBuild ? watchingBuild(request.options, given.catalogue, perform) : perform());
+}
+
+async function performInFull(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
   const { options, keeps, endsEarly = false, patienceMs } = request;
   const { leftMs } = given;
   const toldChecks =

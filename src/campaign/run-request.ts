@@ -37,6 +37,8 @@ export interface RunRequest {
   readonly excused?: readonly CaveatCount[] | undefined;
   /** Whether a replayable run writes its folder as it goes, so that keeping it takes no second execution. Default: false. */
   readonly isOnce?: boolean | undefined;
+  /** Whether its summary has `builds`. Default: false. */
+  readonly tellsBuild?: boolean | undefined;
   /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
   /**

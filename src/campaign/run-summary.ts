@@ -1,3 +1,4 @@
+import type { Build } from '../backends/build/build.js';
 import type { DoubtReason } from '../core/contracts/checker.js';
 import { STREAMS } from '../core/contracts/program.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -47,6 +48,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly record?: RunRecord;
   /** What ended the run early, or kept it from starting. */
   readonly error?: RunRecord['error'];
+  /** The code of its nodes and plugins, before and after it. */
+  readonly builds?: readonly Build[];
   readonly situations?: readonly string[];
   readonly neverTaken?: readonly string[] | undefined;
   readonly functions?: FunctionCoverage;

@@ -12,6 +12,7 @@ import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
 import { awaitedFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
+import type { RunPlan } from './plan/plan-run.js';
 import { plannedKinds } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
 import { keepsOldPace, predatesSdkTools } from './record/corrections.js';
@@ -87,10 +88,7 @@ function faultSettings(run: RunContext): FaultSettings {
   const { plan, hooks, liveness } = run;
   return {
     kinds: plannedKinds(plan),
-    upgrades: [
-      ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
-      ...scheduledFaults(plan.options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
-    ],
+    upgrades: upgradesOf(plan),
     calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcpWaitsUntilUs),
     isSettingUp: () => run.loadStartUs === undefined,
     isChangeHopeless: (askedUs) => hooks.ask('isChangeHopeless', askedUs).includes(true),
@@ -149,4 +147,12 @@ function clusterResults(run: RunContext): Optional<ClusterResults> {
     onCrash: run.hooks.listener('onCrash'),
     onSdk: run.hooks.listener('onSdk'),
   };
+}
+
+/** The options that the run's upgrades change. */
+export function upgradesOf(plan: RunPlan): NonNullable<ClusterOptions['upgrades']> {
+  return [
+    ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
+    ...scheduledFaults(plan.options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
+  ];
 }

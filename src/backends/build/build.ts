@@ -32,10 +32,10 @@ export function partName(path: string): string {
 }
 
 /** One part for each of these files or folders. */
-export function partsOf(filesByPath: ReadonlyMap<string, readonly string[]>): Build {
+export function partsOf(filesByPath: ReadonlyMap<string, readonly string[]>, prefix = ''): Build {
   const hashOf = (path: string, files: readonly string[]): string =>
     files[0] === path ? hashOfFile(path) : hashOfFiles(path, files);
-  return Object.fromEntries([...filesByPath].map(([path, files]) => [partName(path), hashOf(path, files)]));
+  return Object.fromEntries([...filesByPath].map(([path, files]) => [prefix + partName(path), hashOf(path, files)]));
 }
 
 export const SCRIPT = /\.(py|[cm]?[jt]s|rb|p[lm]|lua|php|exs?|erl|clj|groovy|java|tcl)$/;

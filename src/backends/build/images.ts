@@ -36,7 +36,10 @@ export async function buildOfImage(image: ServerImage, built: BuiltImage): Promi
   const copied = Object.values(copy).map(localPath);
   return {
     [`${SOURCES} an image (${recipe.slice(0, 8)})`]: recipe,
-    ...partsOf(new Map(copied.map((path) => [path, isFolder(path) ? filesIn(path, /./) : [path]]))),
+    ...partsOf(
+      new Map(copied.map((path) => [path, isFolder(path) ? filesIn(path, /./) : [path]])),
+      "the image's copy of ",
+    ),
     ...(packages.length > 0 && { [`Debian's ${packages.join(', ')}`]: await hashOfPackages(packages, built) }),
   };
 }

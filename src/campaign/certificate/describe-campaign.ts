@@ -2,11 +2,13 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { judgedRuns, sumByBackend, sumCounts } from '../../results/report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
+import { testedBuildSchema } from '../../results/store/tested.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ALONE, STATUS_ALONE_MARK } from '../../results/verdict/status-alone.js';
 import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
 import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
+import { scopeOf } from './describe-options.js';
 import type { Certificate } from './schema.js';
 
 /**
@@ -37,6 +39,8 @@ export function factsOf(campaign: CampaignRecord, hasBackends = true) {
     excused: caveatsSchema.optional().parse(campaign.caveats),
     coverage: reach && { reached: reach.classes.length - never.length, of: reach.classes.length, never },
     usersPlugins: campaign.usersPlugins,
+    build: testedBuildSchema.optional().parse(campaign.build),
+    ...scopeOf(campaign),
     notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
   } satisfies Partial<Certificate>;
 }
@@ -69,6 +73,9 @@ export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
   return [
     ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
     ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),
+    ...(campaign.build?.isPartial
+      ? ['An earlier version of Assay made some runs. The build and the options are those of the other runs.']
+      : []),
     ...describeCampaignCaveats(caveatsOf(campaign)),
   ];
 }

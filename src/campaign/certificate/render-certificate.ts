@@ -1,6 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { plainWords } from '../../core/kernel/plain-words.js';
 import { printable } from '../../core/kernel/printable.js';
+import { shortHash } from '../../core/kernel/program-hash.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
@@ -10,6 +11,7 @@ import { readableTime } from '../../results/report/page/verdict-banner.js';
 import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
+import { optionRows, scopeLines, section, UNPROMISED, unpromisedLines } from './describe-options.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
@@ -26,13 +28,18 @@ export function renderCertificateText(certificate: Certificate): string {
     ...caveats,
     '',
     ...rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`),
+    ...scopeLines(certificate),
     '',
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
     ...(certificate.excused?.counts.length
       ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
       : []),
-    ...(notTested.length > 0 ? ['', 'Not tested', ...notTested.map((reason) => `  ${reason}`)] : []),
+    ...section('Not tested', notTested),
+    ...section(
+      BUILD,
+      buildRows(certificate).map(([name, hash]) => `${hash}  ${name}`),
+    ),
     '',
     runsHeading(certificate),
     ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${title}, seed ${seed}`),
@@ -72,7 +79,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
 <p class="lead">${certificate.statement}</p><p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}
 </div></header>
 <main class="column">
-<section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>
+<section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>${scopeSections(certificate)}
 <section id="faults"><h2>Faults</h2>${table(
       ['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'],
       faults.map(({ kind, injected, confirmed, acknowledged }) => [
@@ -82,7 +89,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
         grouped(acknowledged),
       ]),
     )}</section>${certificate.excused && caveatsSection(certificate.excused)}
-${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}
+${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}${certificate.build && html`<section id="build"><h2>${BUILD}</h2>${table(['Part', 'Hash'], buildRows(certificate))}</section>`}
 <section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
       (run) =>
         html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,
@@ -90,6 +97,20 @@ ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not teste
 </main>
 <footer class="column">${howToVerify(certificate)}</footer>`,
   });
+}
+
+function scopeSections(certificate: Certificate): Markup | undefined {
+  if (!certificate.options) return undefined;
+  const rows = optionRows(certificate).map(([flag, tried, others]) => [flag, tried, others || 'none']);
+  const checks = unpromisedLines(certificate).map((line) => html`<li>${line}</li>`);
+  return html`<section id="options"><h2>Options</h2><p>Each value was tried in at least one run, but not in every combination.</p>${table(['Option', 'Tried', 'Not tried'], rows)}</section>
+${checks.length === 0 ? undefined : html`<section id="unpromised"><h2>${UNPROMISED}</h2><ul>${checks}</ul></section>`}`;
+}
+
+const BUILD = 'Build and adapter';
+
+function buildRows({ build }: Certificate): Row[] {
+  return Object.entries(build?.parts ?? {}).map(([name, hash]) => [name, shortHash(hash).replace(/^\w+:/, '')]);
 }
 
 /** Do not reword the text for a certificate without `pages`: its pages are verified by comparing their text. */

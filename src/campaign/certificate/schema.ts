@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { REASONS } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
+import { testedBuildSchema, testedOptionsSchema } from '../../results/store/tested.js';
 import { usersPluginsSchema } from '../../results/store/users-plugins.js';
 
 /** The files of a certificate, in the campaign's folder. */
@@ -101,6 +102,25 @@ export const certificateSchema = z
     usersPlugins: usersPluginsSchema.describe(
       "The systems, workloads and nemeses that the campaign loaded from the user's plugins.",
     ),
+    build: testedBuildSchema
+      .optional()
+      .describe('The one build and adapter that all runs had. Absent in certificates of older versions.'),
+    options: z
+      .array(
+        z.object({
+          flag: z.string(),
+          tried: z
+            .array(z.string())
+            .describe('Its values in the valid and invalid runs. Not every combination was tried.'),
+          notTried: z.array(z.string()).optional().describe('Its other values. Absent if they are too many to list.'),
+        }),
+      )
+      .optional()
+      .describe("The number of nodes, and the system's options."),
+    unpromised: z
+      .array(testedOptionsSchema.shape.unpromised.element.extend({ of: countSchema.describe('Out of how many runs.') }))
+      .optional()
+      .describe("The checks that the adapter's promises left off."),
     notTested: z.array(z.string()),
     runs: z
       .array(

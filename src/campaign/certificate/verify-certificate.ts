@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { fingerprint } from './keys.js';
+import { checkOneBuild } from './older-builds.js';
 import { Remarks } from './remarks.js';
 import type { Certificate } from './schema.js';
 import { openSeal } from './seal.js';
@@ -47,6 +48,12 @@ export async function verifyCertificate(file: string, options: VerifyOptions): P
   checkSigner(certificate, signer, options.publicKey, remarks);
   checkPages(certificate, folder, remarks);
   const whole = depth === 'seal' ? [] : await checkFiles(certificate, folder, remarks);
+  await checkOneBuild(
+    certificate,
+    dirname(folder),
+    whole.map(({ id }) => id),
+    remarks,
+  );
   const withoutPlugins =
     depth === 'files'
       ? []

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { CERTIFICATE_PAGES } from '../../campaign/certificate/certificate-pages.js';
+import { scopeLines } from '../../campaign/certificate/describe-options.js';
 import { isCertifiable } from '../../campaign/certificate/issue-certificate.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import {
@@ -34,7 +35,7 @@ const DEPTHS: readonly VerifyDepth[] = ['seal', 'files', 'histories', 'replay'];
 const HEADLINES = {
   valid: 'The certificate and its results are unchanged.',
   invalid: 'The certificate does not match, or something was changed after it was written:',
-  unknown: 'No change was found, but some checks were not possible here.',
+  unknown: 'No change was found, but not everything could be confirmed.',
 } as const;
 
 const SEAL_ONLY = 'The certificate is unchanged. The results were not checked.';
@@ -148,5 +149,6 @@ function printVerification(verification: Verification, depth: VerifyDepth, sessi
   if (intact === 'invalid') return;
   session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
   if (certificate.tally) session.print(describeTally(certificate.tally));
-  for (const sentence of [certificate.meaning, ...(certificate.caveats ?? [])]) session.print(sentence);
+  for (const sentence of [certificate.meaning, ...(certificate.caveats ?? []), ...scopeLines(certificate)])
+    session.print(sentence);
 }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Campaign } from '../../campaign/campaign-files.js';
+import { briefScopeLines, scopeLines, scopeOf } from '../../campaign/certificate/describe-options.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
@@ -149,6 +150,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ...(isHunt ? [...describeHunted(record), ...coverage, verbose && describeTimeSpent(record.search?.spentMs)] : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),
+    ...(record.finished ? (verbose ? scopeLines : briefScopeLines)(scopeOf(record)) : []),
     ...caveatLines(record, place),
     ...byReason(untested.map(plainWords)).map((text) => `Not tested: ${text}`),
     !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),

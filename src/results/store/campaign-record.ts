@@ -18,6 +18,7 @@ import {
   proofStateSchema,
   searchSchema,
 } from './strategy-states.js';
+import { testedBuildSchema, testedOptionsSchema } from './tested.js';
 import { signTalliesSchema, unusualSchema } from './unusual.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
@@ -351,6 +352,9 @@ export const campaignRecordSchema = z.object({
     .optional(),
   /** The state of the strategy, from which `--resume` and `assay merge` continue. Records of older versions may have none. */
   plan: campaignPlanSchema.optional(),
+  /** Only in a certification. Absent in records of older versions. */
+  build: testedBuildSchema.optional(),
+  tested: testedOptionsSchema.optional(),
   /** For a plan with `needs`: the classics that no valid or invalid run has played. */
   classics: classicsSchema.optional(),
   search: searchSchema.optional(),

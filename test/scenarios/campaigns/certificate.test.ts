@@ -28,6 +28,8 @@ inTurn(it)('a certificate shows every change of a byte in the options, histories
   const untouched = await verify({ depth: 'replay' });
   expect(untouched).toMatchObject({ intact: 'valid', changes: [], unchecked: [], uncovered: [] });
   expect(untouched.certificate.totals.runs).toBe(4);
+  for (const page of ['certificate.json', 'certificate.html', 'certificate.txt'])
+    expect(readFileSync(join(folder, page), 'utf8')).toMatch(/--reads.{1,200}follower/s);
   expect(untouched.proved.join(' ')).toMatch(/4 of 4 simulated runs repeated, with the same events/);
 
   const [run] = untouched.certificate.runs;

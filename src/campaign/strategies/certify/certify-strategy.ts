@@ -7,6 +7,7 @@ import { causesOf } from '../../../results/verdict/causes.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { Calibrator, calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
+import { sumOfTested, testedBy } from '../../certificate/tested-options.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isRepeatedByResume, type RunSummary } from '../../run-summary.js';
@@ -143,7 +144,11 @@ export class CertifyStrategy implements Strategy {
     yield {
       propose: (before) => (before ? undefined : calibrator.request(like)),
       leaveOut: () => {},
-      learn: ([run]) => run && calibrator.learn(run),
+      learn: ([run]) => {
+        if (!run) return;
+        this.noteOptions(run);
+        calibrator.learn(run);
+      },
     };
     yield 'wait';
   }
@@ -187,9 +192,15 @@ export class CertifyStrategy implements Strategy {
     return { propose: oneRun(() => request), leaveOut, learn: ([run]) => run && this.learn(run, isVaried(request)) };
   }
 
+  private noteOptions({ verdict, options }: RunSummary): void {
+    const { record, planned } = this;
+    if (verdict !== 'unknown') record.tested = sumOfTested([record.tested, testedBy(options, planned.catalogue)]);
+  }
+
   private learn(run: RunSummary, wasVaried: boolean): void {
     const { record } = this;
     const { runId, doubt } = run;
+    this.noteOptions(run);
     if (run.record === undefined) return;
     // Do not count the coverage of a run that will be repeated, or it would count twice. A varied run's coverage counts
     // only if all its checkers reached a verdict.

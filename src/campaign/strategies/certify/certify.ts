@@ -7,6 +7,8 @@ import { catalogueFor } from '../../../run/catalogue/namesakes.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { buildOfCampaign } from '../../certificate/current-build.js';
+import { resumedBuild } from '../../certificate/one-build.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import { cellOf } from '../../run-summary.js';
 import { withBudget } from '../../time-budget.js';
@@ -45,6 +47,7 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
     seed,
     command,
     plan: planOf(planned),
+    build: { parts: await buildOfCampaign(options, catalogue) },
     leftOut: [...planned.leftOut],
     ...(words && { words }),
     ...(shard && { shard }),
@@ -58,7 +61,7 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
  * not complete are repeated, unless they found a violation.
  *
  * @param name the campaign's id, the beginning of an id, its folder, or `latest`
- * @throws AssayError if there is no such campaign, if nothing is left to do, or if the plugins have changed since
+ * @throws AssayError if there is no such campaign, if nothing is left to do, or if the program or the plugins have changed since
  */
 export async function resumeCampaign(name: string, unstarted: CertifyEnvironment): Promise<Campaign> {
   const given = withBudget(unstarted);
@@ -71,6 +74,8 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     // Fall back to defaults, because the records of older versions lack these two options.
     const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
     const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan, given);
+    const parts = await buildOfCampaign(planned.options, planned.catalogue);
+    const build = await resumedBuild(record, parts, dirname(folder.path), planned.catalogue);
     const now = planOf(planned);
     if (fixedPartOf(now) !== fixedPartOf(plan)) {
       throw new AssayError(
@@ -81,7 +86,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     }
     const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
     const leftOut = [...planned.leftOut, ...idleClassics(record).map(foundNoMoment), ...(isRedrawn ? [REDRAWN] : [])];
-    const draft = { ...record, leftOut, command: withCalibration(planned.command, record, all) };
+    const draft = { ...record, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
     const strategy = new CertifyStrategy(draft, planned, environment);

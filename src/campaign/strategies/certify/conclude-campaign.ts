@@ -9,6 +9,7 @@ import type {
 } from '../../../results/store/campaign-record.js';
 import { calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
+import { sumOfTested } from '../../certificate/tested-options.js';
 import { mergeClassics } from '../../drawing/classics.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted } from '../../run-summary.js';
@@ -52,6 +53,7 @@ export const CERTIFICATION: Rules = {
     const classics = mergeClassics(shards);
     return {
       ...(classics && { classics }),
+      tested: sumOfTested(shards.map(({ tested }) => tested)),
       reach: sumOfReaches(shards.map(({ reach }) => reach)),
       budget:
         budgets.length > 0

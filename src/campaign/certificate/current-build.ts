@@ -1,0 +1,97 @@
+// What a certification would test right now: the program, the adapter and the other plugins.
+import { basename } from 'node:path';
+import { type Build, hashOfBuild, partsOf } from '../../backends/build/build.js';
+import { byFile, hashOfFile, hashOfValue } from '../../backends/build/file-hashes.js';
+import { machinesOf } from '../../backends/build/machines.js';
+import { modulesOf } from '../../backends/build/modules.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { System } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { isFile } from '../../core/reading/files.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../run/catalogue/parse-options.js';
+import { fileOf, originOf } from '../../run/catalogue/plugin-files.js';
+import { upgradesOf } from '../../run/cluster-lifecycle.js';
+import { planRun } from '../../run/plan/plan-run.js';
+import { assayVersion } from '../../run/record/versions.js';
+
+interface Certified extends Pick<RunOptions, 'system' | 'systemOptions'> {
+  readonly backends: readonly string[];
+}
+
+/** Begins the name of the part that covers all of a program's other parts. */
+export const WHOLE_PROGRAM = 'the program in';
+
+/** The build with the options that the user gave. */
+export async function buildOfCampaign(given: Certified, catalogue: Catalogue): Promise<Build> {
+  const system = findSystem(given, catalogue);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, given.systemOptions);
+  const parts = { ...pluginParts([system, ...catalogue.workloads.values(), ...catalogue.nemeses.values()]) };
+  if (originOf(system) === 'assay') parts[`Assay's own adapter ${system.name}`] = hashOfValue(assayVersion());
+  if (nodeTraitsOf(system).hosted) return parts;
+  for (const name of given.backends) {
+    const wanted = { system, systemOptions, onProgress: () => {} };
+    const build = await find('backend', name, catalogue.backends).build?.(wanted).catch(unlessAssays);
+    if (build) Object.assign(parts, build, { [`${WHOLE_PROGRAM} ${name}`]: hashOfBuild(build) });
+  }
+  return { ...parts, "the nodes' command line or configuration": hashOfSettings(system, systemOptions) };
+}
+
+/** Performs a run, and looks at its build before and after it. A node that restarts loads its code again. */
+export async function watchingBuild<Run>(
+  options: RunOptions,
+  catalogue: Catalogue,
+  perform: () => Promise<Run>,
+): Promise<Run & { readonly builds: readonly Build[] }> {
+  const system = findSystem(options, catalogue);
+  const plan = nodeTraitsOf(system).hosted ? undefined : await planRun(options, catalogue).catch(unlessAssays);
+  const ofProgram = async (): Promise<Build | undefined> =>
+    await plan?.backend
+      .build?.({ system, systemOptions: plan.systemOptions, upgrades: upgradesOf(plan), onProgress: () => {} })
+      .catch(unlessAssays);
+  const nemeses = options.nemeses.map(({ name }) => catalogue.nemeses.get(name));
+  const plugins = pluginParts([system, catalogue.workloads.get(options.workload), ...nemeses]);
+  const first = await ofProgram();
+  const run = await perform();
+  const last = await ofProgram();
+  const gone = last && Object.fromEntries(Object.keys(first ?? {}).map((name) => [name, 'deleted']));
+  return {
+    ...run,
+    builds: [
+      { ...plugins, ...first },
+      { ...gone, ...last },
+    ],
+  };
+}
+
+/** A program or an image that cannot be had is reported by the run that needs it. */
+function unlessAssays(error: unknown): undefined {
+  if (!(error instanceof AssayError)) throw error;
+}
+
+/** It need not look again: a further import is a change of one of these files. */
+const modulesOfPlugin = byFile((file) => modulesOf(file, 'manifest'));
+
+function pluginParts(plugins: readonly (object | undefined)[]): Build {
+  const files = plugins.flatMap((plugin) => (plugin && originOf(plugin) === 'folder' && fileOf(plugin)) || []);
+  return partsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), 'the plugin code ');
+}
+
+const CONFIGURATION = /\.(conf|cfg|ini|properties|toml|xml|ya?ml)$/;
+
+/** An adapter may take settings from variables or files. Folders do not count, because they differ between machines. */
+function hashOfSettings(system: System, options: Record<string, unknown>): string {
+  const args = nodeTraitsOf(system).program?.program(options).args;
+  const text = JSON.stringify([
+    args,
+    machinesOf(system, options).map(({ command }) => command),
+    system.settingsHash?.(options),
+  ]);
+  const contentOf = (path: string): string => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '');
+  const paths = text.match(/[\w.@+/-]+/g) ?? [];
+  return hashOfValue([
+    text.replaceAll(process.cwd(), '.').replace(/(?<![\w./])\/[\w.@+/-]+/g, (path) => basename(path)),
+    paths.map(contentOf).join(''),
+  ]);
+}
