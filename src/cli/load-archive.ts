@@ -1,5 +1,5 @@
 import { AssayError } from '../core/kernel/errors.js';
-import { isFile } from '../core/reading/files.js';
+import { isFile, isFolder } from '../core/reading/files.js';
 import { readManifest, showSize } from '../run/archive/manifest.js';
 import { type OpenedArchive, openArchive } from '../run/archive/open-archive.js';
 import type { Session } from './session.js';
@@ -15,6 +15,12 @@ export async function loadArchive(
   session: Session,
   digest?: string,
 ): Promise<OpenedArchive> {
+  if (isFolder(file))
+    throw new AssayError(
+      'bad-argument',
+      `${file} is a folder`,
+      'For several bugs, --pack writes a folder of archives. Name one of them.',
+    );
   if (!isFile(file))
     throw new AssayError(
       'not-found',

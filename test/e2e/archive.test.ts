@@ -19,6 +19,7 @@ import { NATIVE_GUESTS } from '../support/native-systems.js';
 import { assay } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { inTurn } from '../support/turns.js';
+import { zipOf } from '../support/zip.js';
 
 /** It ends early unless it finds all its files, in their order. */
 const START = `#!/bin/sh -e
@@ -188,6 +189,18 @@ describe('an archive', () => {
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('cut.tgz is not an intact Assay archive')]);
   });
 
+  it.each<[string, (packed: Buffer) => Buffer]>([
+    ['a zip with several archives: a.tgz and b.tgz', (packed) => zipOf({ 'a.tgz': packed, 'b.tgz': packed })],
+    ['a zip with no archive', () => zipOf({ 'notes.txt': '' })],
+    ['a zip with the unpacked files', () => zipOf({ 'assay-archive.json': '{}' })],
+    ['not an intact Assay archive', (packed) => zipOf({ 'a.tgz': packed }).subarray(0, 80)],
+    ['its end is missing', (packed) => gunzipSync(packed).subarray(0, -1024)],
+  ])('that was downloaded is refused with "%s"', async (message, download) => {
+    writeFileSync(join(folder, 'download'), download(await archiveOf({}, [])));
+    const { exitCode, stderr } = await quickAssay(folder, ['replay', 'download', '--trust']);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
+  });
+
   inTurn(it)('has a node in JavaScript with its modules', async () => {
     const project = join(folder, 'project');
     cpSync('test/nodes/javascript', project, { recursive: true });
@@ -200,13 +213,20 @@ describe('an archive', () => {
     expect((await assay(folder, ['replay', 'script.tgz', '--trust'])).stdout).toContain('to the byte.');
   });
 
-  inTurn(it)('is written for a valid schedule of a built-in system, but over no other file', async () => {
-    const { nemeses: _, ...options } = runOptions({ system: 'raft', backend: 'sim', timeLimitMs: 1000, seed: 1 });
-    writeFileSync(join(folder, 'calm.json'), JSON.stringify({ format: 1, ...options, schedule: { faults: [] } }));
-    expect((await quickAssay(folder, ['replay', 'calm.json', '--pack', 'calm.json'])).stderr).toContain(
-      'would overwrite',
-    );
-    expect((await assay(folder, ['replay', 'calm.json', '--pack', 'calm'])).exitCode).toBe(0);
-    expect((await assay(folder, ['replay', 'calm', '--trust'])).stdout).toContain('to the byte.');
-  });
+  inTurn(it)(
+    'is written for a valid schedule of a built-in system, but over no other file, and replays gunzipped or zipped',
+    async () => {
+      const { nemeses: _, ...options } = runOptions({ system: 'raft', backend: 'sim', timeLimitMs: 1000, seed: 1 });
+      writeFileSync(join(folder, 'calm.json'), JSON.stringify({ format: 1, ...options, schedule: { faults: [] } }));
+      expect((await quickAssay(folder, ['replay', 'calm.json', '--pack', 'calm.json'])).stderr).toContain(
+        'would overwrite',
+      );
+      expect((await assay(folder, ['replay', 'calm.json', '--pack', 'calm'])).exitCode).toBe(0);
+      const packed = readFileSync(join(folder, 'calm'));
+      writeFileSync(join(folder, 'gunzipped'), gunzipSync(packed));
+      writeFileSync(join(folder, 'night.zip'), zipOf({ 'summary.md': '', 'archives/calm.tar.gz': packed }));
+      for (const name of ['calm', 'gunzipped', 'night.zip'])
+        expect((await assay(folder, ['replay', name, '--trust'])).stdout).toContain('to the byte.');
+    },
+  );
 });

@@ -1,11 +1,10 @@
-import { createReadStream } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { z } from 'zod';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { PARTS } from '../../guests/archive/host.js';
+import { bytesOfArchive } from './archive-bytes.js';
 
 export const FORMAT = 1;
 
@@ -33,7 +32,7 @@ const manifestSchema = z.object({
 /** The first entry of an archive. */
 export type Manifest = z.infer<typeof manifestSchema>;
 
-/** @throws AssayError `bad-file` */
+/** @throws AssayError `bad-file`, and as `bytesOfArchive` does */
 export async function readManifest(file: string): Promise<Manifest> {
   const entries = extract();
   const read = new Promise<string>((resolve, reject) => {
@@ -41,11 +40,11 @@ export async function readManifest(file: string): Promise<Manifest> {
     entries.once('entry', ({ name, size = 0 }, entry) =>
       name === PARTS.manifest && size <= MOST.bytesOfManifest ? text(entry).then(resolve, reject) : reject(lacking),
     );
-    pipeline(createReadStream(file), createGunzip(), entries).then(() => reject(lacking), reject);
+    pipeline(bytesOfArchive(file), entries).then(() => reject(lacking), reject);
   });
   const fields: unknown = await read
     .then(JSON.parse)
-    .catch((error) => Promise.reject(damaged(file, error)))
+    .catch((error) => Promise.reject(error?.code === 'bad-argument' ? error : damaged(file, error)))
     .finally(() => entries.destroy());
   const { format } = Object(fields);
   if (format > FORMAT)

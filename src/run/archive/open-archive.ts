@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, realpathSync, truncateSync, utimesSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
 import { AssayError } from '../../core/kernel/errors.js';
 import { asPacked, host, OPENED_ARCHIVE, onThisMachine, PARTS } from '../../guests/archive/host.js';
 import { cachedImage, cacheImage, markUsed } from '../../guests/image/cache.js';
@@ -11,6 +11,7 @@ import { isWithin, withFolderMoved } from '../../guests/linux/project.js';
 import { workingSupervisor } from '../../guests/linux/supervisor.js';
 import { RunFolder } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { bytesOfArchive } from './archive-bytes.js';
 import { damaged, type Manifest, MOST, showSize } from './manifest.js';
 
 export interface OpenedArchive {
@@ -91,9 +92,12 @@ async function unpacked(file: string, digest: string, manifest: Manifest): Promi
   return realpathSync(cached.root);
 }
 
+/** A tar ends with this many zeros. */
+const END_BYTES = 1024;
+
 async function unpackInto(root: string, file: string, manifest: Manifest): Promise<void> {
   let [bytes, entries] = [0, 0];
-  const plain = createGunzip();
+  const plain = new PassThrough();
   const unpacking = unpack(plain, root, ({ name, type, size = 0 }) => {
     if (!Number.isSafeInteger(size) || size < 0) throw new Error(`its entry ${name} has no valid size`);
     if (entries++ > 0) bytes += size;
@@ -103,7 +107,13 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
     if (/^\/|(^|\/)\.\.(\/|$)/.test(name)) throw new Error(`its entry ${name} leads out of its folder`);
     if (!['file', 'directory', 'symlink'].includes(type ?? '')) throw new Error(`its entry ${name} is a ${type}`);
   });
-  await Promise.all([unpacking, pipeline(createReadStream(file), plain)]);
+  let ending = Buffer.alloc(0);
+  plain.on('data', (piece: Buffer) => {
+    ending = Buffer.concat([ending, piece.subarray(-END_BYTES)]).subarray(-END_BYTES);
+  });
+  await Promise.all([unpacking, pipeline(bytesOfArchive(file), plain)]);
+  // Without gzip's checksum, only this shows that a file was cut between two entries.
+  if (!ending.equals(Buffer.alloc(END_BYTES))) throw new Error('its end is missing');
   const top = realpathSync(root);
   const inside = (name: string): string => {
     const path = resolve(top, name);
