@@ -15,6 +15,11 @@ permissions:
 # Two nights at once would each save the bugs without those of the other.
 concurrency: assay-${{ github.ref }}
 
+env:
+  LOST: >-
+    The cache has no folder of bugs. Unless no night has run yet, the folder was lost, and only committed bugs are replayed.
+    To restore it, unzip the artifact "bugs" of an earlier night into bugs/, and commit that.
+
 jobs:
   replay:
     if: github.event_name == 'pull_request'
@@ -30,15 +35,19 @@ jobs:
       - run: BUILD
       - name: Allow the simulator its user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - uses: actions/cache/restore@v5
+      - id: restore
+        uses: actions/cache/restore@v5
         with:
-          path: |
-            bugs/*.json
-            bugs/*/*.json
+          path: bugs/**/*.json
           key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-bugs-
-      - if: hashFiles('bugs/nights.json') != ''
-        run: npx --no assay replay bugs
+      - name: Say if the folder of bugs was lost
+        if: steps.restore.outputs.cache-matched-key == ''
+        run: |
+          echo "::warning::$LOST"
+          echo "**$LOST**" >> "$GITHUB_STEP_SUMMARY"
+      # This fails if there is no folder. Run the workflow once by hand on the main branch, or commit bugs/.
+      - run: npx --no assay replay bugs
 
   hunt:
     if: github.event_name != 'pull_request'
@@ -60,9 +69,7 @@ jobs:
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: actions/cache/restore@v5
         with:
-          path: |
-            bugs/*.json
-            bugs/*/*.json
+          path: bugs/**/*.json
           key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-bugs-
       # A part's verdict does not fail it: `assay merge` gives the one that counts.
@@ -82,38 +89,53 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v6
+      # This comes first, so that the folder is published whichever step fails.
+      - id: restore
+        uses: actions/cache/restore@v5
+        with:
+          path: bugs/**/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
+      - name: Say if the folder of bugs was lost
+        if: steps.restore.outputs.cache-matched-key == ''
+        run: |
+          echo "::warning::$LOST"
+          echo "**$LOST**" >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: BUILD
-      - name: Allow the simulator its user namespaces
-        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - uses: actions/cache/restore@v5
-        with:
-          path: |
-            bugs/*.json
-            bugs/*/*.json
-          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: assay-bugs-
       - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: parts
-      - run: npx --no assay merge parts --bugs bugs
-      - if: ${{ !cancelled() }}
+      - id: merge
+        run: |
+          before=$(cksum bugs/nights.json 2>&1 || true)
+          npx --no assay merge parts --bugs bugs || verdict=$?
+          [ "$(cksum bugs/nights.json 2>&1)" = "$before" ] || echo merged=true >> "$GITHUB_OUTPUT"
+          exit "${verdict:-0}"
+      # The newest cache wins, so only a night of the main branch that has updated the folder may save one.
+      - if: ${{ !cancelled() && steps.merge.outputs.merged == 'true' && (github.event_name == 'schedule' || github.ref_name == github.event.repository.default_branch) }}
         uses: actions/cache/save@v5
         with:
-          path: |
-            bugs/*.json
-            bugs/*/*.json
+          path: bugs/**/*.json
           key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: bugs
+          path: bugs/
+          overwrite: true
+      - if: ${{ !cancelled() && steps.merge.outputs.merged == 'true' }}
+        run: BUILD
       - name: Summary, list and archives
-        if: ${{ !cancelled() }}
+        if: ${{ !cancelled() && steps.merge.outputs.merged == 'true' }}
         run: |
           cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
           npx --no assay serve --static
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
           npx --no assay replay bugs --pack results/archives --results "$RUNNER_TEMP/replays" || true # the merge has given the verdict
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7

@@ -14,16 +14,46 @@
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
   cache:
     key: assay-bugs
-    paths: [bugs/*.json, bugs/*/*.json]
+    paths: [bugs/**/*.json, .assay-cached]
     policy: pull
-  before_script:
+    # Merge requests need the cache of the protected main branch. Whoever may push a branch can then also replace it.
+    unprotect: true
+
+# The pipeline shows a warning if this job fails.
+find-bugs:
+  extends: .assay
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web" || $CI_PIPELINE_SOURCE == "merge_request_event"
+  allow_failure: true
+  script:
+    - |
+      if [ ! -f .assay-cached ]; then
+        echo 'The cache has no folder of bugs. Unless no night has run yet, the folder was lost, and only committed bugs are replayed.'
+        echo 'To restore it, commit bugs/ from the artifacts of an earlier job "verdict".'
+        exit 1
+      fi
+
+replay:
+  extends: .assay
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  script:
     - npm ci
     - BUILD
+    # This fails if there is no folder. Run a pipeline once by hand on the main branch, or commit bugs/.
+    - npx --no assay replay bugs
+  artifacts:
+    when: always
+    paths: [results/]
+    reports:
+      junit: results/[0-9]*/junit.xml
 
 hunt:
   extends: .assay
   parallel: 4
   script:
+    - npm ci
+    - BUILD
     # A part's verdict does not fail it: `assay merge` gives the one that counts.
     - npx --no assay hunt NAME --backend sim --bugs bugs --budget 30m --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --results "part-$CI_NODE_INDEX" || [ $? -le 2 ]
   artifacts:
@@ -35,16 +65,32 @@ verdict:
   stage: .post
   when: always
   resource_group: assay-bugs
-  cache:
-    policy: pull-push
-    when: always
   script:
+    - npm ci
+    - before=$(cksum bugs/nights.json 2>&1 || true)
     - npx --no assay merge part-* --bugs bugs || verdict=$?
+    - test "$(cksum bugs/nights.json 2>&1)" = "$before" || touch .assay-merged
     - npx --no assay serve --static
+    - BUILD
     - npx --no assay replay bugs --pack results/archives --results replays || true
     - exit "${verdict:-0}"
   artifacts:
     when: always
-    paths: [results/]
+    paths: [results/, bugs/, .assay-merged]
     reports:
       junit: results/*-hunt-*/junit.xml
+
+# Only a night of the main branch that has updated the folder replaces the cache.
+save-bugs:
+  extends: .assay
+  stage: .post
+  needs: [verdict]
+  when: always
+  resource_group: assay-bugs
+  rules:
+    - if: ($CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  cache:
+    policy: push
+  script:
+    - test -f .assay-merged
+    - touch .assay-cached

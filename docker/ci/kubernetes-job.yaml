@@ -2,9 +2,9 @@
 # claim that all nodes of the Kubernetes cluster can write (ReadWriteMany). If the image has no .git, set ASSAY_COMMIT in it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
 #
-# The volume keeps the bugs in bugs/, and each night in a folder of its own, with index.html and archives/. Start a night with
-# `kubectl create -f`, or make this the `jobTemplate` of a CronJob. If a pod is killed, the job fails without a merge: run the
-# `assay merge` below yourself.
+# The volume keeps the bugs in bugs/, and each night in a folder of its own, with a copy of them, index.html and archives/.
+# Start a night with `kubectl create -f`, or make this the `jobTemplate` of a CronJob. Give it only images of the main branch.
+# If a pod is killed, the job fails without a merge: run the `assay merge` below yourself.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -41,8 +41,11 @@ spec:
               mkdir -p "$night/ended/$part"
               # The last part to end merges all, and its exit code is the verdict of the job.
               [ "$(ls "$night/ended" | wc -l)" -eq "$PARTS" ] && mkdir "$night/results" || exit 0
+              [ -f "$VOLUME/bugs/nights.json" ] ||
+                echo "$VOLUME/bugs has no earlier night. Unless this is the first, the folder was lost: restore a night's copy." >&2
               npx --no assay merge "$night/parts" --results "$night/results"
               verdict=$?
+              cp -R "$VOLUME/bugs" "$night/bugs"
               npx --no assay serve --static --results "$night/results"
               npx --no assay replay "$VOLUME/bugs" --pack "$night/results/archives" --results "$night/replays"
               exit "$verdict"

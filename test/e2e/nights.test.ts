@@ -65,6 +65,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     project.commit('UNSYNCED');
     await night(project, 2);
     const { bisect = '', name } = project.news()[0] ?? {};
+    // Like `npx --no` without Assay, `false` exits with 1.
+    const uninstalled = project.shell(bisect.replace('make', 'true').replaceAll('npx --no assay', 'false'));
+    expect([uninstalled.failed, uninstalled.stdout.includes('first bad commit')]).toEqual([true, false]);
     expect(project.shell(bisect.replace('make', 'sh build')).stdout).toContain(`${guilty} is the first bad commit`);
     expect((await outcome(project, 'replay no-such-bug --bisect'))[0]).toBe(254);
     for (const lacking of ['store', 'systems']) {
@@ -119,7 +122,8 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
       project.shell(script, { JOB: 'one', VOLUME: '.', PARTS: '2', JOB_COMPLETION_INDEX: index });
     expect(pod('0').exitCode).toBe(0);
     expect(existsSync(join(project.folder, 'bugs'))).toBe(false);
-    expect(pod('1').exitCode).toBe(1);
+    expect(pod('1')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('the folder was lost') });
+    expect(project.read('one/bugs/nights.json')).toBe(project.read('bugs/nights.json'));
     const news = project.news('one/results');
     expect(news).toMatchObject([{ state: 'new' }]);
     expect(readdirSync(join(project.folder, 'one/results/archives'))).toEqual([`${news[0]?.name}.tar.gz`]);

@@ -26,7 +26,13 @@ export function bisectCommand(
   if (!lastSeen.commit || !lastWithout?.commit || !schedules.some(canProve)) return undefined;
   const program = options.source ?? options.bin;
   const needsNoBuild = typeof program === 'string' && git('ls-files', '--', program);
-  const test = needsNoBuild ? `${replay} --bisect` : `sh -c ${quote(`make || exit 125; ${replay} --bisect`)}`;
+  // Without Assay, `npx --no` exits with 1, which git takes for a bad commit. 255 ends the search.
+  const steps = [
+    ...(needsNoBuild ? [] : ['make || exit 125']),
+    'npx --no assay docs >/dev/null || exit 255',
+    `${replay} --bisect`,
+  ];
+  const test = `sh -c ${quote(steps.join('; '))}`;
   return `git bisect start ${shortCommit(lastSeen.commit)} ${shortCommit(lastWithout.commit)} && git bisect run ${test}`;
 }
 
