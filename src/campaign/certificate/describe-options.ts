@@ -37,11 +37,11 @@ export function optionRows({ options = [] }: Scope): [flag: string, tried: strin
   });
 }
 
-/** "that few elections are slow (slowElections, in 3 of 40 runs)" */
+/** "that few elections are slow (the promise slowElections, in 3 of 40 runs)" */
 export function unpromisedLines({ unpromised = [] }: Scope): string[] {
   return unpromised.map(
     ({ promise, check, runs, of }) =>
-      `${check} (${promise}${runs < of ? `, in ${grouped(runs)} of ${count(of, 'run')}` : ''})`,
+      `${check} (the promise ${promise}${runs < of ? `, in ${grouped(runs)} of ${count(of, 'run')}` : ''})`,
   );
 }
 

@@ -212,7 +212,7 @@ function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: Campaign
   return evidence?.verdict !== 'valid' || proof !== undefined || exploration !== undefined || isLimited;
 }
 
-/** The warnings, a line for what was excused, and one for the checks that did not judge every run. */
+/** The warnings, what was excused, and a line for the checks that did not judge every run. */
 function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
   const caveats = caveatsOf(record);
   const { marked, unjudged } = summarizeCaveats(caveats);
@@ -221,8 +221,13 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
       `${verdictWord('warning')}: ${describeShare(row, caveats)}. The first: ${warningOf(row.example.summary)}`,
       record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
-    marked !== '' && `${pc.yellow('not counted as violations')}: ${marked}`,
+    ...marked.map((line) => `${pc.yellow('not counted as violations')}: ${line}`),
     unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
+    unjudged !== '' &&
+      record.tested &&
+      pc.dim(
+        '  A check skips a run, or a part of it, that lacks what the check needs. `assay docs checks` explains each check.',
+      ),
   ];
 }
 

@@ -1,3 +1,4 @@
+import type { MarkReason } from '../../core/contracts/marks.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import type { CaveatCount, Caveats } from '../store/caveats.js';
@@ -50,18 +51,22 @@ export function describeShare({ reason, checker, message, times, runs }: CaveatC
   return `${checker}, ${count(times, 'time')} ${message === undefined ? 'with other messages' : `in ${count(runs, 'run')}`}`;
 }
 
-/** One line for the marked findings, and one for the checks that did not judge every run. Each is empty if there is none. */
-export function summarizeCaveats(caveats: Caveats): Record<'marked' | 'unjudged', string> {
+/** A message that is only the name of a rule, such as `committed-entries-lost`. The report has it. */
+const RULE_NAME = /^[a-z]+(-[a-z]+)+$/;
+
+/** A line for each reason of the marked findings, and one for the checks that did not judge every run, or an empty one. */
+export function summarizeCaveats(caveats: Caveats): { readonly marked: string[]; readonly unjudged: string } {
   const { marked, unjudged } = caveatRows(caveats);
   const reasons = [...groupBy(marked, ({ reason }) => reason)].map(([reason, rows]) => {
-    const { message = '', times: quoted = 0 } = rows.find((row) => row.message) ?? {};
+    const { message = '', times: quoted = 0 } = rows.find((row) => row.message && !RULE_NAME.test(row.message)) ?? {};
     const quote = `“${message.length > LONGEST_QUOTE ? `${message.slice(0, LONGEST_QUOTE)}…` : message}”`;
     const times = rows.reduce((sum, row) => sum + row.times, 0);
-    return `${reason} ${count(times, 'time')} (${quoted < times ? `${grouped(quoted)} of them ` : ''}${quote})`;
+    const example = message && ` (${quoted < times ? `${grouped(quoted)} of them ` : ''}${quote})`;
+    return `${count(times, 'unusual event')}, because ${REASONS[reason as MarkReason].because}${example}`;
   });
   const shares = groupBy(unjudged, (row) => describeShare(row, caveats).slice(row.checker.length));
   return {
-    marked: reasons.join('; '),
+    marked: reasons,
     unjudged: [...shares].map(([share, rows]) => rows.map(({ checker }) => checker).join(', ') + share).join('; '),
   };
 }
@@ -70,7 +75,7 @@ export function summarizeCaveats(caveats: Caveats): Record<'marked' | 'unjudged'
 export function describeCampaignCaveats(caveats: Caveats): string[] {
   const { marked, unjudged } = summarizeCaveats(caveats);
   return [
-    marked && `Not counted as violations: ${marked}.`,
+    marked.length > 0 ? `Not counted as violations: ${marked.join('; ')}.` : '',
     ...caveatRows(caveats).warnings.map((row) => `Warning from ${describeShare(row, caveats)}.`),
     unjudged && `Not checked, or only in part: ${unjudged}.`,
   ].filter(Boolean);

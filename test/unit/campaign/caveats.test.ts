@@ -57,7 +57,9 @@ describe('a hunt', () => {
       ['no space N', 3, 2],
       ['torn', 1, 1],
     ]);
-    expect(hunted.lines).toContain('not counted as violations: bad-disk 4 times (3 of them “no space N”)');
+    expect(hunted.lines).toContain(
+      "not counted as violations: 4 unusual events, because a fault had broken the node's disk (3 of them “no space N”)",
+    );
     expect(JSON.parse(read(hunted.folder, 'hunt.json')).caveats).toEqual(hunted.record.caveats);
     const [first = '', second = ''] = storedRunsOf(hunted.record);
     expect(store.names().toSorted()).toEqual([hunted.record.id, first, second].sort());
@@ -135,7 +137,9 @@ inTurn(it)(
     const campaign = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, catalogue });
     const { record, folder } = campaign;
     const runs = record.runs.length + (record.replaced?.length ?? 0) + 1;
-    expect(linesOf(campaign)).toContain(`not counted as violations: bad-disk ${runs} times (“torn”)`);
+    expect(linesOf(campaign)).toContain(
+      `not counted as violations: ${runs} unusual events, because a fault had broken the node's disk (“torn”)`,
+    );
     for (const page of ['certificate.txt', 'certificate.html'])
       expect(read(folder, page)).toContain(`own, ${runs} times in ${runs} runs: `);
 

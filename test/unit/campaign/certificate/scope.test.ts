@@ -22,7 +22,7 @@ it('a certificate has the values that were tried, the others, and the checks tha
     ]),
   );
   expect(briefScopeLines(scope).join('\n')).toMatch(
-    /varied: --nodes, --pre-vote\n.*not tried: --reads \S*follower.*one-way partition \(partialPartitions, in 1 of 2 runs\)/s,
+    /varied: --nodes, --pre-vote\n.*not tried: --reads \S*follower.*one-way partition \(the promise partialPartitions, in 1 of 2 runs\)/s,
   );
 });
 

@@ -35,7 +35,9 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     expect(record.caveats?.counts).toContainEqual(
       expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
     );
-    expect(lines.find((line) => line.startsWith('not counted as violations:'))).toContain(reason);
+    const said = lines.filter((line) => line.startsWith('not counted as violations:')).join();
+    expect(said).toContain(REASONS[reason].because);
+    expect(said).not.toMatch(/“[a-z]+(-[a-z]+)+”/);
   });
 
   it('does not cover its near miss', async () => {
