@@ -24,6 +24,8 @@ const CODE_VARIABLE = /^((PYTHON|CLASS|NODE_|GEM_|LD_LIBRARY_)PATH|RUBYLIB|PERL5
 const COMPILED = /\.(so(\.\d+)*|dylib|[jw]ar|jmod|class|dll|beam|wasm|node|py[cz]|pex|whl|egg)$/i;
 const SHELL = /^(ba|da|z|k|a)?sh$/;
 const PYTHON = /^(python|pypy)[\d.]*$/;
+/** `kv.server:app`, as servers of WSGI and ASGI take it. */
+const PYTHON_APP = /^[a-z_][\w.]*:[a-z_][\w.]*(\(\))?$/i;
 /** A command follows these words. */
 const WRAPPER = /^(exec|env|nice|nohup|setsid|stdbuf|taskset|timeout|then|else|do)$/;
 const OF_DISTRIBUTION = /^(\/usr)?\/s?bin\//;
@@ -100,10 +102,11 @@ class CodeSearch {
         if (found) this.addFile(found);
       }
       if (/^-\w*c$/.test(before) && SHELL.test(program ?? '')) this.addShellCode(word, '', bases);
-      else if (/^-\w*m$/.test(before) && PYTHON.test(program ?? '')) {
+      else if ((/^-\w*m$/.test(before) && PYTHON.test(program ?? '')) || PYTHON_APP.test(word)) {
         this.python.modules.push(word);
         this.python.folders.push(...bases);
-      } else this.addWord(word, before, bases);
+      }
+      this.addWord(word, before, bases);
     }
   }
 
@@ -134,7 +137,7 @@ class CodeSearch {
       for (const file of files) this.leads.add(file);
     } else if (isCode(path) || (CODE_VARIABLE.test(key) && isFile(path))) this.addFile(path);
     else if (!isFolder(path)) return;
-    else if (key === 'PYTHONPATH') this.python.folders.push(path);
+    else if (/^(PYTHONPATH|--pythonpath|--app-dir|--chdir)$/.test(key)) this.python.folders.push(path);
     else if (key === 'LD_LIBRARY_PATH') this.libraryFolders.add(path);
     else {
       const [, files] = FOLDERS.find(([named]) => named.test(key)) ?? [];

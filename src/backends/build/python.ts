@@ -9,7 +9,7 @@ import { byFile, filesIn } from './file-hashes.js';
 export interface PythonProgram {
   readonly interpreters: string[];
   readonly scripts: string[];
-  /** The names after `-m`. */
+  /** The modules that the command line names. */
   readonly modules: string[];
   /** `PYTHONPATH`. */
   readonly folders: string[];

@@ -68,6 +68,7 @@ describe('the hash of a command', () => {
       'runtime ~/main.js',
       { 'main.js': "require('./lib/log')", 'lib/log.js': "require('wal')", 'node_modules/wal/index.js': '1' },
     ],
+    ['runtime --app-dir ~/site kv:app', { 'site/kv.py': '1' }],
     ['runtime ~/main.rb', { 'main.rb': "require_relative 'lib/log'", 'lib/log.rb': '1' }],
     ['runtime --plugin-dir=~/lib', { 'lib/raft.so': '1' }],
   ])('`%s` covers its code and nothing else, wherever it lies', async (line, code) => {
