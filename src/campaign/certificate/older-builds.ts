@@ -67,7 +67,7 @@ export async function checkOneBuild(
   const mixed = mixedBuilds([...(await recordsOf(results, ids)), ...runs]);
   if (mixed)
     remarks.unchecked.push(
-      `The certificate mixes builds: ${mixed}. Its verdict holds for neither build, so certify the system again.`,
+      `The certificate mixes builds: ${mixed}. No build had all of its runs, so certify the system again.`,
     );
   else if (versions.program ?? versions.image)
     remarks.leftOut.push(
