@@ -1,5 +1,7 @@
+import { signalIn } from '../core/history/crash-words.js';
 import { failedFramesOf, sourceKeyOf } from '../core/history/failed-frames.js';
 import { isRuntimeError } from '../core/history/runtime-errors.js';
+import { sanitizerReportIn } from '../core/history/sanitizer-reports.js';
 import { kindOfLine } from '../core/history/signs.js';
 import type { Frame } from '../core/history/stack-frames.js';
 import { bareMessageOf, briefPlaceOf, type Crash, conditionIn, firstWords } from './brief-crash-place.js';
@@ -67,7 +69,10 @@ function isOnlyFile({ name, source }: Frame): boolean {
 /** Undefined if the report has no source lines, and so has nothing to add to the brief name. */
 function messageAt(frame: Frame, crash: Crash): Message | undefined {
   const { log, exception } = crash;
-  const cause = exception?.[0] ?? log.findLast((line) => line.startsWith('Caused by: '));
+  const sanitized = sanitizerReportIn(log);
+  if (sanitized && !signalIn(sanitized.error)) return { text: sanitized.error, needsLine: true };
+  const trace = crash.reason === log[0] ? log : [];
+  const cause = exception?.[0] ?? trace.findLast((line) => line.startsWith('Caused by: '));
   const reason = cause?.replace(/^(Caused by: )?(\w+\.)*/, '') ?? crash.reason;
   if (reason === undefined || (!frame.source && !cause)) return undefined;
   const ofRust = reason.replace(RUST_HEADING, '');

@@ -12,6 +12,7 @@ import {
   type NoteEvent,
   type RunEvent,
 } from '../core/history/events.js';
+import { SANITIZER_HEADING } from '../core/history/sanitizer-reports.js';
 import { type FaultSpan, Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
 import { tellLogLine } from '../core/kernel/log-lines.js';
@@ -53,6 +54,7 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   shutdown: 'while the run stopped the nodes',
   traitor: 'of a traitor',
   'companion-exit': "of an auxiliary machine's command",
+  'harmless-line': 'that the adapter calls harmless',
   restarted: 'during startup, under a restart policy',
 };
 
@@ -176,6 +178,7 @@ class CrashChecker implements Checker {
       // Earlier releases gave the same crash either kind, depending on the backend and on the faults in force.
       ...((kind === 'panic' || crash.reason !== undefined) &&
         crash.exitCode !== undefined && { formerKind: kind === 'panic' ? 'unexpected-exit' : 'panic' }),
+      ...(kind === 'sanitizer-report' && { formerKind: kindOf({ ...crash, log: [] }) }),
       kind,
       title: titleOf(crash),
       story: [
@@ -230,7 +233,8 @@ function listed(all: readonly CrashEvent[]): CrashEvent[] {
 }
 
 /** A signal that the process brings upon itself is a `panic`, whether the backend sees the signal or an exit code. */
-function kindOf({ cause, exitCode = 0 }: CrashEvent): string {
+function kindOf({ cause, exitCode = 0, log }: CrashEvent): string {
+  if (SANITIZER_HEADING.test(log[0] ?? '')) return 'sanitizer-report';
   const isSignal = signalOf({ exitCode, log: [] }) !== undefined;
   return cause === 'panic' || cause === 'crash' || isSignal ? 'panic' : 'unexpected-exit';
 }

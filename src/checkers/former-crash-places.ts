@@ -1,5 +1,5 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
-import { signalOf } from '../core/history/crash-words.js';
+import { recoveredIn, signalOf } from '../core/history/crash-words.js';
 import { ownFrameIn } from '../core/history/stack-frames.js';
 import { briefPlaceOf, type Crash, messageOf, wordsOf } from './brief-crash-place.js';
 import { placeOfCrash } from './crash-place.js';
@@ -38,6 +38,13 @@ export function formerPlacesOf(crash: Crash): string[] {
   if (!hasFunction && /\(unknown\)\nwas killed by SIGABRT$/m.test(crash.log.join('\n'))) full.push('unknown');
   // The second is its name in a build without debug information.
   full.push(briefPlaceOf(crash) ?? '', placeOfCrash({ ...crash, functions: {} }) ?? '');
+  // An exit after a logged panic was named by its last line.
+  if (
+    crash.exitCode !== undefined &&
+    crash.reason === `panic: ${recoveredIn(crash.log[0] ?? '')}` &&
+    crash.reason !== crash.log[0]
+  )
+    full.push(wordsOf({ log: crash.log }) ?? '');
   const place = placeOfCrash(crash) ?? '';
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }

@@ -34,6 +34,10 @@ export const CRASH_CASES: readonly CrashCase[] = [
   ['a panic of a thread of Rust', 'none', rust('no entry 7'), 'lives', 'crash'],
   ['an uncaught exception in a thread of Java', 'none', java('java.lang.IllegalStateException: no vote'), 'lives', 'crash'],
   ['an uncaught exception in a thread of Python', 'none', python('KeyError: 7'), 'lives', 'crash'],
+  ['a report of a sanitizer', 'none', ['log.c:7:9: runtime error: division by zero'], 'lives', 'crash'],
+  ["a panic behind a logger's prefix", 'none', ['12:00:01 ERROR panicked at src/log.rs:5:5:', 'no vote 8'], 'lives', 'crash'],
+  ["one of the adapter's fatal lines", 'none', ['two votes in a term'], 'lives', 'crash'],
+  ["one of the adapter's harmless lines", 'none', rust('the metrics are off'), 'lives', 'harmless-line'],
   ['exceptions that it has handled', 'none', [...HANDLED, 'panic: a value of a client'], 'lives', 'nothing'],
   ['a thread that dies of a lost connection', 'none', python('BrokenPipeError: [Errno 32] Broken pipe'), 'lives', 'lost-connection'],
 

@@ -63,6 +63,8 @@ export function describeCrashes(
     let files: Record<string, string> | undefined;
     const system: System = {
       ...puppet,
+      fatalLines: [/two votes/],
+      harmlessLines: ['metrics'],
       // The leader that adds the node again is the node itself, which is down then.
       status: async (...args) => (files ? { up: true, role: 'leader' } : puppet.status(...args)),
       async changeMembership() {

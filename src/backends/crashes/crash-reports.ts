@@ -1,12 +1,16 @@
 import { describeCrash, signalOf } from '../../core/history/crash-words.js';
 import type { Excuse } from '../../core/history/events.js';
 import { failedFramesOf, sourceKeyOf } from '../../core/history/failed-frames.js';
+import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { kindOfLine } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { tellLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ClusterOptions } from '../cluster.js';
-import { findPanics, type Panic, reportedSignal } from './find-panics.js';
+import { excerpt, findPanics, mayBePanic, type Panic, reportedSignal } from './find-panics.js';
 import { plainText } from './log-line.js';
+import { mayWrapPanic, unwrapPanics } from './logged-panics.js';
+import { isNamedBy, type NamedLines } from './named-lines.js';
 import { type End, type Incident, type Judgement, judgeCrash, SHUTDOWN_US, type Situation } from './rule.js';
 
 /** The most crashes with the same words and source line that a node's log yields: a server may panic at each request. */
@@ -24,6 +28,7 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   traitor: 'as a traitor',
   'companion-exit': 'as a companion',
   restarted: 'during its start, and was restarted',
+  'harmless-line': 'with a line that the adapter calls harmless',
 };
 
 interface Line {
@@ -48,6 +53,12 @@ export function ofCompanion({ onNote }: Listeners): Listeners {
   return { onNote: note, onCrash: (crash) => note(describeCrash(crash), undefined, crash) };
 }
 
+/** A quick test of a single line: false if {@link CrashReports} would find nothing at it. */
+export function mayReportCrash(line: string, { fatalLines }: NamedLines = {}): boolean {
+  const text = line.includes('\x1b') ? plainText({ text: line }) : line;
+  return mayBePanic(text) || mayWrapPanic(text) || isNamedBy(fatalLines, text);
+}
+
 /** Finds the ends and panics of one node, and has {@link judgeCrash} judge each of them once. */
 export class CrashReports {
   private readonly judged = new Set<string>();
@@ -56,6 +67,7 @@ export class CrashReports {
   constructor(
     private readonly node: NodeId,
     private readonly listeners: Listeners,
+    private readonly named: NamedLines = {},
   ) {}
 
   /**
@@ -64,21 +76,28 @@ export class CrashReports {
    * @param log the last lines of that process
    */
   ofEnd(log: readonly Line[], timeUs: Micros, end: End, situation: Situation): Finding {
-    const read = new ReadLog(log);
+    const read = new ReadLog(log, this.named);
     const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_US;
     // A real process may dump its core for seconds after its last line.
     const mayDumpCore = end.kind === 'exited' && signalOf({ exitCode: end.code, log: [] }) !== undefined;
     const lastWordsUs = mayDumpCore ? read.timeOf(read.texts.length - 1) : timeUs;
-    const last = read.panics.at(-1);
+    // A sanitizer's report explains no end that comes after other lines.
+    const last = read.panics.findLast(
+      (each) => each.kind !== 'report' || (end.kind === 'exited' && !mayDumpCore && read.endsWith(each)),
+    );
     let panic: Panic | undefined;
     if (end.kind === 'crashed' || end.code !== 0) {
       const isCause = last && (isRecent(last) || last.kind === 'whole-process');
-      const isSurvivable = !isCause || last.kind === 'thread' || last.kind === 'exception';
+      const isSurvivable = !isCause || (last.kind !== 'whole-process' && last.kind !== 'fatal-line');
       const from = Math.max(read.firstSince(lastWordsUs - SHUTDOWN_US), isCause ? last.line + 1 : 0);
       panic = (isSurvivable ? reportedSignal(read.texts, from) : undefined) ?? (isCause ? last : undefined);
     } else if (last?.kind === 'fatal-line' && isRecent(last)) panic = last;
     // A logger, the runtime and a handler of signals may each report the same failure.
-    const isSame = (each: Panic) => isRecent(each) && (each.kind === 'whole-process' || each.kind === 'fatal-line');
+    const isSame = (each: Panic) =>
+      isRecent(each) &&
+      (each.kind === 'whole-process' ||
+        each.kind === 'fatal-line' ||
+        (each.kind === 'recovered' && !isRuntimeError(each.reason)));
     if (panic) for (const each of [panic, ...read.panics.filter(isSame)]) this.judged.add(read.keyOf(each));
     return { timeUs, ...judgeCrash({ ...read.incident(panic, timeUs), end }, situation) };
   }
@@ -93,17 +112,18 @@ export class CrashReports {
     situationAt: (timeUs: Micros) => Situation,
     untilUs = Number.POSITIVE_INFINITY,
   ): Finding[] {
-    const read = new ReadLog(log);
+    const read = new ReadLog(log, this.named);
     return read.panics.flatMap((panic) => {
       const timeUs = read.timeOf(panic.line);
       if (timeUs > untilUs || this.judged.has(read.keyOf(panic))) return [];
       this.judged.add(read.keyOf(panic));
       const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situationAt(timeUs)) };
       if (finding.excuse) return finding;
-      const kind = [kindOfLine(panic.reason), ...failedFramesOf(finding.crash).map(sourceKeyOf)].join(' ');
+      const excuse = read.isHarmless(panic) ? 'harmless-line' : undefined;
+      const kind = [excuse, kindOfLine(panic.reason), ...failedFramesOf(finding.crash).map(sourceKeyOf)].join(' ');
       const times = (this.alike.get(kind) ?? 0) + 1;
       this.alike.set(kind, times);
-      return times > MOST_ALIKE ? [] : finding;
+      return times > MOST_ALIKE ? [] : { ...finding, excuse };
     });
   }
 
@@ -127,12 +147,56 @@ export class CrashReports {
 class ReadLog {
   readonly texts: readonly string[];
   readonly panics: readonly Panic[];
-  private readonly lines: readonly Line[];
+  private readonly lines: readonly (Line & { readonly index: number })[];
+  /** The lines as the program wrote them, by `index`. */
+  private readonly written: readonly string[];
 
-  constructor(log: readonly Line[]) {
-    this.lines = log.map((line) => ({ ...line, text: plainText(line) })).filter(({ text }) => text.trim() !== '');
+  constructor(
+    log: readonly Line[],
+    private readonly named: NamedLines,
+  ) {
+    const plain = log.map((line, index) => ({ ...line, index, text: plainText(line) }));
+    this.written = plain.map(({ text }) => text);
+    const hasText = ({ text }: Line): boolean => text.trim() !== '';
+    this.lines = unwrapPanics(plain.filter(hasText)).filter(hasText);
     this.texts = this.lines.map(({ text }) => text);
-    this.panics = findPanics(this.texts);
+    const panics = findPanics(this.texts);
+    const taken = new Set(panics.map(({ line }) => this.lines[line]?.index));
+    for (const [line, { index }] of named.fatalLines ? this.lines.entries() : []) {
+      const text = this.written[index] ?? '';
+      if (taken.has(index) || !isNamedBy(named.fatalLines, text)) continue;
+      taken.add(index);
+      panics.push({ line, reason: tellLogLine(text), kind: 'fatal-line', isNamed: true });
+    }
+    this.panics = panics.sort((left, right) => left.line - right.line);
+  }
+
+  /** Whether the adapter names its first line, its reason or a function that failed. Later lines may be of other things. */
+  isHarmless(panic: Panic): boolean {
+    const { harmlessLines } = this.named;
+    if (!harmlessLines) return false;
+    const frames = panic.kind === 'fatal-line' ? [] : failedFramesOf({ log: excerpt(this.texts, panic) });
+    const first = this.written[this.lines[panic.line]?.index ?? 0] ?? '';
+    return [first, panic.reason, ...frames.map(({ name }) => name)].some((line) => isNamedBy(harmlessLines, line));
+  }
+
+  /** Whether only a sanitizer's closing lines follow it. */
+  endsWith(panic: Panic): boolean {
+    return this.endOf(panic) === this.texts.length;
+  }
+
+  private endOf(report: Panic): number {
+    let end = report.line + excerpt(this.texts, report).length;
+    while (/^(==|SUMMARY: |Exiting$)/.test(this.texts[end] ?? '')) end++;
+    return end;
+  }
+
+  /** A report that the process has survived must not lend its words to a later end. */
+  private withoutReports(): Line[] {
+    const reports = this.panics
+      .filter(({ kind }) => kind === 'report')
+      .map((each) => [each.line, this.endOf(each)] as const);
+    return this.lines.filter((_, at) => !reports.some(([from, to]) => from <= at && at < to));
   }
 
   timeOf(line: number): Micros {
@@ -143,15 +207,20 @@ class ReadLog {
     return this.lines.findLastIndex((line) => line.timeUs < timeUs) + 1;
   }
 
-  keyOf({ line }: Panic): string {
-    return `${this.timeOf(line)} ${this.texts[line]}`;
+  keyOf({ line, kind, reason }: Panic): string {
+    return `${this.timeOf(line)} ${kind === 'report' ? reason : this.texts[line]}`;
   }
 
   incident(panic: Panic | undefined, timeUs: Micros): Incident {
     const to = panic?.line ?? this.lines.length;
     const fromUs = (panic ? this.timeOf(to) : timeUs) - SHUTDOWN_US;
-    const lines = this.lines.slice(Math.max(0, to - LINES_BEFORE), to).filter((line) => line.timeUs >= fromUs);
+    const earlier = panic ? this.lines.slice(Math.max(0, to - LINES_BEFORE), to) : this.withoutReports();
+    const lines = earlier.slice(-LINES_BEFORE).filter((line) => line.timeUs >= fromUs);
     const panics = this.panics.filter(({ line }) => line < to && this.timeOf(line) >= fromUs);
-    return { panic, log: this.texts, before: { lines: lines.map(({ text }) => text), panics } };
+    return {
+      panic,
+      log: panic ? this.texts : earlier.map(({ text }) => text),
+      before: { lines: lines.map(({ text }) => text), panics },
+    };
   }
 }

@@ -1,5 +1,6 @@
-import { lastWordsIn, signalIn } from '../../core/history/crash-words.js';
-import { failedFramesOf } from '../../core/history/failed-frames.js';
+import { lastWordsIn, recoveredIn, signalIn } from '../../core/history/crash-words.js';
+import { failedFramesOf, GO_PANIC_FRAME, sourceKeyOf } from '../../core/history/failed-frames.js';
+import { SANITIZER_HEADING, sanitizerReportIn } from '../../core/history/sanitizer-reports.js';
 import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
 
 /**
@@ -7,8 +8,10 @@ import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
  * - `thread`: it ends a thread or a request, and the process may live on
  * - `exception`: the same for an uncaught exception of Java or Python. A wrong command line causes one too.
  * - `fatal-line`: a message of the level "fatal", after which most loggers exit
+ * - `recovered`: a panic of Go that the program has caught and logged. It may raise it again.
+ * - `report`: an error that a sanitizer has found, after which the process may go on
  */
-export type PanicKind = 'whole-process' | 'thread' | 'exception' | 'fatal-line';
+export type PanicKind = 'whole-process' | 'thread' | 'exception' | 'fatal-line' | 'recovered' | 'report';
 
 /** A panic found in a server's log. */
 export interface Panic {
@@ -17,6 +20,8 @@ export interface Panic {
   /** Its reason, in one line. */
   readonly reason: string;
   readonly kind: PanicKind;
+  /** Present if it is one of the adapter's `fatalLines`. */
+  readonly isNamed?: true;
 }
 
 interface Pattern {
@@ -67,11 +72,10 @@ const PATTERNS: readonly Pattern[] = [
   { begins: /^Assertion failed: .+ \(.+: .+: \d+\)$/ },
   { begins: /^(double free or corruption|free\(\): |malloc\(\): |munmap_chunk\(\): |corrupted size vs\. prev_size)/ },
   { begins: /^\*\*\* (stack smashing|buffer overflow) detected \*\*\*/ },
-  // C++: libstdc++ and libc++; sanitizers.
+  // C++: libstdc++ and libc++.
   { begins: /^terminate called after throwing an instance of /, why: /^ {2}what\(\): / },
   { begins: /^terminate called (without an active exception|recursively)/ },
   { begins: /^libc\+\+abi: terminating / },
-  { begins: /^==\d+==\s*ERROR: (Address|Memory|Thread)Sanitizer: / },
   // The Java virtual machine, Python's interpreter, Erlang's.
   { begins: /^# A fatal error has been detected by the Java Runtime Environment:/, why: /^# {2}\S/, isHeading: true },
   { begins: /^Fatal Python error: / },
@@ -109,25 +113,61 @@ const JSON_LEVEL = /"level": ?"(panic|fatal)"/;
 /** A logger's last message and the runtime's panic belong together if they are at most this many lines apart. */
 const SAME_WITHIN = 3;
 
+/** How programs in Go say that they have caught a panic, if they print no stack. */
+const RECOVERED =
+  /^(?![\w.-]+: )[^"{]*?(\b([Rr]ecovered (from )?(a )?panic|[Pp]anic recovered): +[A-Za-z]|\b([Pp]anic|[Rr]ecovered)\b[^"]{0,80}\bruntime error: )/;
+/** The frame of `panic` as Gin prints it. */
+const GIN_PANIC_FRAME = /^\S*runtime\/panic\.go:\d+ \(0x/;
+const IN_GO_STACK = /^\s|^goroutine \d|^[\w./~%-]+\.\S+(\(.*\))?$|^panic\(|^\S+\.go:\d+ \(0x|^\W*stack\w*\W*$/i;
+
 const FIRST_LINES = new RegExp(
-  [...PATTERNS.map(({ begins }) => begins), NODE_VERSION, ...LAST_MESSAGES, JSON_LEVEL]
+  [
+    ...PATTERNS.map(({ begins }) => begins),
+    SANITIZER_HEADING,
+    GO_PANIC_FRAME,
+    GIN_PANIC_FRAME,
+    NODE_VERSION,
+    ...LAST_MESSAGES,
+    JSON_LEVEL,
+  ]
     .map(({ source }) => source.replace(/\(\?<\w+>/g, '('))
     .join('|'),
 );
 
 /** A quick test of a single line: false if {@link findPanics} would recognise nothing at it. */
 export function mayBePanic(line: string): boolean {
-  return FIRST_LINES.test(line);
+  return FIRST_LINES.test(line) || saysRecovered(line);
+}
+
+function saysRecovered(line: string): boolean {
+  return /anic|ecovered/.test(line) && RECOVERED.test(line);
+}
+
+function isPanicFrame(line: string): boolean {
+  return GO_PANIC_FRAME.test(line) || GIN_PANIC_FRAME.test(line);
+}
+
+/** Whether a logger has given the line the level "fatal" or "panic". */
+export function isLastMessage(line: string): boolean {
+  return lastMessage(line) !== undefined;
 }
 
 /** All panics in these lines, in order. */
 export function findPanics(lines: readonly string[]): Panic[] {
   const panics: Found[] = [];
   for (const line of lines.keys()) {
-    const panic = panicAt(lines, line);
-    if (panic === undefined) continue;
     const before = panics.at(-1);
-    if (before?.byLogger && panic.line - before.line <= SAME_WITHIN) {
+    const text = lines[line] ?? '';
+    if (!mayBePanic(text)) continue;
+    const panic = isPanicFrame(text) ? recoveredAbove(lines, line, before) : panicAt(lines, line);
+    // A handler raises `http.ErrAbortHandler` on purpose.
+    if (panic === undefined || (panic.kind === 'recovered' && panic.reason.includes('abort Handler'))) continue;
+    if (
+      before?.byLogger &&
+      panic.kind !== 'report' &&
+      panic.kind !== 'recovered' &&
+      panic.line - before.line <= SAME_WITHIN
+    ) {
       panics[panics.length - 1] = { ...before, kind: panic.kind };
     } else panics.push(panic);
   }
@@ -168,9 +208,14 @@ export function excerpt(lines: readonly string[], panic: Panic | undefined): str
     const from = Math.min(lines.length - LINES_SHOWN, lines.lastIndexOf(lastWordsIn(lines) ?? ''));
     return lines.slice(Math.max(0, from)).slice(0, LINES_SHOWN);
   }
+  const sanitized = sanitizerReportIn(lines.slice(panic.line, panic.line + REPORT_LINES));
+  if (sanitized) return sanitized.lines;
   const report = withoutOtherThreads(lines.slice(panic.line, panic.line + REPORT_LINES));
   if (panic.kind === 'exception') return ofException(report);
-  const next = panic.kind === 'thread' ? report.findIndex((line, at) => at > 0 && mayBePanic(line)) : -1;
+  const next =
+    panic.kind === 'thread' || panic.kind === 'recovered'
+      ? report.findIndex((line, at) => at > 0 && mayBePanic(line) && !isPanicFrame(line))
+      : -1;
   if (next > 0) report.length = next;
   // Go has a frame's source on the next line, and loggers and deferred functions may fill the first lines.
   const [failed] = failedFramesOf({ log: report });
@@ -226,7 +271,7 @@ interface Found extends Panic {
 /** The panic that is recognised at this line, if any. The panic itself may begin on an earlier line. */
 function panicAt(lines: readonly string[], line: number): Found | undefined {
   const text = lines[line] ?? '';
-  if (!mayBePanic(text)) return undefined;
+  if (SANITIZER_HEADING.test(text)) return sanitizedAt(lines, line);
   const pattern = PATTERNS.find(({ begins }) => begins.test(text));
   if (pattern) {
     const { follows, kind = 'whole-process' } = pattern;
@@ -240,9 +285,41 @@ function panicAt(lines: readonly string[], line: number): Found | undefined {
     return error === undefined ? undefined : { line: error, reason: lines[error] ?? '', kind: 'whole-process' };
   }
   const message = lastMessage(text);
-  if (message === undefined) return undefined;
+  if (message === undefined) return saysRecovered(text) ? recoveredAt(lines, line) : undefined;
   const kind = message.level.toLowerCase() === 'fatal' ? 'fatal-line' : 'whole-process';
   return { line, reason: message.reason, kind, byLogger: true };
+}
+
+/** The reason of a race names both of its lines. */
+function sanitizedAt(lines: readonly string[], line: number): Panic {
+  const heading = lines[line] ?? '';
+  if (/^==\d+==\s*ERROR/.test(heading)) return { line, reason: heading, kind: 'whole-process' };
+  const frames = heading.includes('WARNING') ? failedFramesOf({ log: lines.slice(line, line + REPORT_LINES) }) : [];
+  const places = frames.map(
+    (frame) => `${frame.name}${frame.source ? ` (${sourceKeyOf(frame).replace(/.*\//, '')})` : ''}`,
+  );
+  const reason = [heading.replace(/ \(pid=\d+\)/, ''), places.join(' and ')].filter(Boolean).join(' in ');
+  return { line, reason, kind: 'report' };
+}
+
+/** A stack with a frame of `panic` proves one, whatever the words above it. Undefined if it belongs to `before`. */
+function recoveredAbove(lines: readonly string[], frame: number, before: Panic | undefined): Panic | undefined {
+  let top = frame;
+  while (top >= 0 && IN_GO_STACK.test(lines[top] ?? '') && !GOROUTINE.test(lines[top + 1] ?? '')) top--;
+  const stack = lines.slice(Math.max(0, top), frame);
+  // In a dump of all goroutines, only the first is running.
+  if (top < 0 || stack.some(isPanicFrame) || stack.some((text) => GOROUTINE.test(text) && !text.includes('[running')))
+    return undefined;
+  const isNear = before && top - before.line <= FOLLOWS_WITHIN;
+  const hadStack =
+    isNear && lines.slice(before.line, top).some((text) => /\.go:\d+( |$)/.test(text) && IN_GO_STACK.test(text));
+  if (isNear && (!hadStack || before.kind === 'whole-process')) return undefined;
+  const near = [top, top - 1, top - 2].filter((at) => at > (before?.line ?? -1) && !IN_GO_STACK.test(lines[at] ?? ''));
+  return recoveredAt(lines, near.find((at) => /(panic|recover)[^:]*: \S/i.test(lines[at] ?? '')) ?? top);
+}
+
+function recoveredAt(lines: readonly string[], line: number): Panic {
+  return { line, reason: `panic: ${recoveredIn(lines[line] ?? '')}`, kind: 'recovered' };
 }
 
 /** Undefined if the log ends inside a thread's traceback: a kill has cut it off, and it may tell of a lost connection. */

@@ -140,7 +140,7 @@ function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
   if (isWordless && isAssertion(last)) return 'panic';
   if (isOnlySignal || ABORTS.test(reason ?? '')) return 'abort';
   if (isWordless) return 'orderly';
-  const isOnlyFatal = panic?.kind === 'fatal-line' && signal === undefined && end?.kind !== 'crashed';
+  const isOnlyFatal = panic?.kind === 'fatal-line' && !panic.isNamed && signal === undefined && end?.kind !== 'crashed';
   return isOnlyFatal && !isAssertion(reason) ? 'orderly' : 'panic';
 }
 
@@ -162,7 +162,9 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
   if (end) return undefined;
   if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
   const isOfThread =
-    panic?.kind !== 'whole-process' && !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
+    panic?.kind !== 'whole-process' &&
+    !panic?.isNamed &&
+    !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
   return isOfThread && manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection) ? 'lost-connection' : undefined;
 }
 

@@ -370,13 +370,16 @@ export class DockerCluster implements Cluster {
   private async collect(): Promise<void> {
     const nodes = [...this.parts.containers.values()];
     await Promise.all(nodes.map((node) => this.readMachineClock(node.id)));
-    if (this.options.system.dataFiles) await Promise.all(nodes.map((node) => node.saveOwnDisk()));
+    const { dataFiles, logFiles } = this.options.system;
+    if (dataFiles || logFiles) await Promise.all(nodes.map((node) => node.saveOwnDisk()));
     // The companions go first, so that they do not see the servers end.
     await Promise.all([...this.companions.values()].map(({ container }) => container.process.stop(0)));
     const stoppingUs = this.clock.nowUs();
     await Promise.all(nodes.map((node) => node.process.stop(STOP_GRACE_SECONDS)));
     await Promise.all([...this.machines.values()].map((machine) => this.readLog(machine, stoppingUs)));
     for (const node of nodes) await this.readDataFiles(node);
+    for (const pattern of logFiles ?? [])
+      for (const node of nodes) this.crashes.examineFiles(node, await node.dataFiles(pattern), stoppingUs);
     if (nodeTraitsOf(this.options.system).hosted) {
       for (const node of nodes) await this.fetchTrace(node);
     }

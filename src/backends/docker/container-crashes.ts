@@ -1,3 +1,4 @@
+import type { DataFile } from '../../core/contracts/server-logs.js';
 import type { Excuse } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
@@ -17,13 +18,15 @@ export class ContainerCrashes {
 
   /** @param engineAheadMs how far the engine's wall clock is ahead of the harness's */
   constructor(
-    options: Pick<ClusterOptions, 'nodes' | 'onCrash' | 'onNote'>,
+    options: Pick<ClusterOptions, 'nodes' | 'onCrash' | 'onNote' | 'system'>,
     private readonly companions: readonly NodeId[],
     private readonly clock: Clock,
     private readonly engineAheadMs: number,
   ) {
     const listenersOf = (id: NodeId) => (companions.includes(id) ? ofCompanion(options) : options);
-    this.reports = new Map([...options.nodes, ...companions].map((id) => [id, new CrashReports(id, listenersOf(id))]));
+    this.reports = new Map(
+      [...options.nodes, ...companions].map((id) => [id, new CrashReports(id, listenersOf(id), options.system)]),
+    );
     this.originMs = clock.wallMs() - msFromUs(clock.nowUs());
   }
 
@@ -80,6 +83,18 @@ export class ContainerCrashes {
       const toMs = startsMs[at + 1] ?? Number.POSITIVE_INFINITY;
       const own = this.timed(log.filter(({ wallMs }) => fromMs <= wallMs && wallMs < toMs));
       for (const finding of reports?.ofLog(own, situationAt) ?? []) reports?.report(finding);
+    }
+  }
+
+  /** Searches the adapter's `logFiles`. Their lines have no times, so each gets the excuses of the whole run. */
+  examineFiles(node: NodeContainer, files: readonly DataFile[], stoppingUs: Micros): void {
+    const disk = node.diskTroubleBetween(0, Number.POSITIVE_INFINITY);
+    const situation: Situation = { disk, isStopping: true, hasAnswered: true, machine: {} };
+    const reports = this.reports.get(node.id);
+    for (const { bytes } of files) {
+      const lines = Buffer.from(bytes).toString().split('\n');
+      const log = lines.map((text) => ({ text, timeUs: stoppingUs }));
+      for (const finding of reports?.ofLog(log, () => situation) ?? []) reports?.report(finding);
     }
   }
 

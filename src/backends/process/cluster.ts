@@ -168,7 +168,7 @@ export class ProcessCluster implements Cluster {
       clock,
       limits,
       budget,
-      crashes: new CrashReports(node, this.options),
+      crashes: new CrashReports(node, this.options, this.options.system),
       exchange,
       env: wallClock?.env ?? {},
       log: new NodeLog(node, new Fifo(files.stderr), clock, mostLog, this.options.onStderr),

@@ -1,5 +1,6 @@
 import { type Anomaly, allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
@@ -102,7 +103,7 @@ export class HealedMajority implements ProgressRule {
         this.period = undefined;
         break;
       case 'crash':
-        this.period = undefined;
+        if (!isOnlyReport(event)) this.period = undefined;
         break;
       case 'fault':
         this.anomalies = this.anomalies.filter(({ toUs = 0 }) => toUs <= (event.beganUs ?? 0));

@@ -1,6 +1,7 @@
 import type { Tolerance } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import type { LagEvent } from '../../core/history/liveness-events.js';
+import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -66,7 +67,7 @@ export class Health {
   observe(event: RunEvent | LagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
-    else if (event.kind === 'crash') this.crashed.add(event.node);
+    else if (event.kind === 'crash' && !isOnlyReport(event)) this.crashed.add(event.node);
     else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcpWaitsUntilUs = event.tcpWaitsUntilUs;
     else this.timeline.observe(event);
   }

@@ -3,6 +3,7 @@ import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { lifeMsOf } from '../../core/history/life.js';
+import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -228,6 +229,7 @@ class SteadyServiceChecker implements ProgressRule {
         this.beginPeriod(event.timeUs);
         break;
       case 'crash':
+        if (isOnlyReport(event)) break;
         this.endPeriod(event.timeUs);
         this.judging = false;
         break;

@@ -9,6 +9,7 @@ export const MARK_REASONS = [
   'node-taken-away',
   'companion-exit',
   'restarted',
+  'harmless-line',
   'ended-from-outside',
   'never-ready',
   'broken-assertion',

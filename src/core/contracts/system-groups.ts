@@ -282,6 +282,15 @@ export interface Observation<Options, Prepared = unknown> {
    * a file's name stands for any characters.
    */
   readonly dataFiles?: readonly string[];
+  /** The files that the server logs to, named like {@link Observation.dataFiles}. Assay looks for panics in them too. */
+  readonly logFiles?: readonly string[];
+  /** A log line that contains one of these texts, or matches one of these patterns, is a violation. */
+  readonly fatalLines?: readonly (string | RegExp)[];
+  /**
+   * A panic, a sanitizer's report or a fatal line is no violation if the process survives it, and one of these matches its
+   * first line, its message or the function that failed.
+   */
+  readonly harmlessLines?: readonly (string | RegExp)[];
   /** Lets `assay spec trace --spec NAME` check traces that other implementations of the protocol recorded. */
   readonly traceSpecification?: TraceSpecification;
   /** Known bugs that the system's option `mutant` can select, to test whether Assay notices them. Default: none. */

@@ -1,5 +1,6 @@
 import { tellLogLine } from '../kernel/log-lines.js';
 import type { CrashCause, CrashEvent } from './events.js';
+import { SANITIZER_HEADING } from './sanitizer-reports.js';
 import { isFrame } from './stack-frames.js';
 
 /** The sentence after the node's name. `code` is " with code 2", or empty. */
@@ -74,7 +75,8 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   const { node, cause, exitCode, reason, log } = crash;
   const signal = exitCode === undefined ? undefined : SIGNALS[exitCode];
   const code = exitCode === undefined ? '' : ` with code ${exitCode}${signal ? ` (${signal})` : ''}`;
-  const what = `${node} ${WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
+  const isReport = cause === 'panic' && SANITIZER_HEADING.test(log[0] ?? '');
+  const what = `${node} ${isReport ? 'reported an error' : WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
   const said = reason === undefined ? what : `${what}: ${reason}`;
   // A server that gives up usually says why, but in no form that tells the line from any other.
   const last = (
@@ -92,4 +94,13 @@ export function lineBeforeAbort({ reason, log }: Pick<CrashEvent, 'reason' | 'lo
 /** The last line that is no part of a stack trace. */
 export function lastWordsIn(log: readonly string[]): string | undefined {
   return log.findLast((line) => !isFrame(line) && !AROUND_FRAMES.test(line));
+}
+
+/** The value of a panic of Go, in the line with which a program logs it. */
+export function recoveredIn(line: string): string {
+  const said = tellLogLine(line.replace(/\W*(stack\w*\W*)?goroutine \d+ \[running.*/i, ''), 1000);
+  return (
+    /\bruntime error: .*|assignment to entry in nil map/.exec(said)?.[0] ??
+    said.replace(/^.*?(panic|recover)[^:]*: /i, '')
+  );
 }

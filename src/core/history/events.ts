@@ -186,6 +186,7 @@ export const EXCUSES = [
   'traitor',
   'companion-exit',
   'restarted',
+  'harmless-line',
 ] as const;
 export type Excuse = (typeof EXCUSES)[number];
 

@@ -1,4 +1,5 @@
 import type { CrashEvent } from './events.js';
+import { sanitizerReportIn } from './sanitizer-reports.js';
 import { type Frame, ownFramesIn } from './stack-frames.js';
 
 /** Functions that check a condition for their caller, and loggers that panic for it. */
@@ -10,6 +11,8 @@ export const GO_PANIC_FRAME = /^(panic\(.*\)|runtime\.gopanic(\(.*\))?)$/;
 
 /** The frames of the statements that have failed. Empty if the report has none of the program's own. */
 export function failedFramesOf({ log, exception }: Pick<CrashEvent, 'log' | 'exception'>): Frame[] {
+  const sanitized = sanitizerReportIn(log);
+  if (sanitized) return sanitized.frames;
   const report = exception ?? withWholeHeading(log);
   const frames = ownFramesIn(report);
   const [, otherStack] = report.flatMap((line, at) => (/^goroutine \d+ /.test(line) ? at : []));

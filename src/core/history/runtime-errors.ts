@@ -5,7 +5,7 @@ const RUNTIME_ERRORS: readonly RegExp[] = [
   // Java
   /(NullPointer|IndexOutOfBounds|ClassCast|Arithmetic|NegativeArraySize|ArrayStore|ConcurrentModification)Exception|StackOverflowError/,
   // Go
-  /\bruntime error: |nil pointer dereference|entry in nil map|interface conversion: |(close of|send on) (closed|nil) channel/,
+  /\bruntime error: |DATA RACE|nil pointer dereference|entry in nil map|interface conversion: |(close of|send on) (closed|nil) channel/,
   /^(fatal error|panic): (concurrent map |stack overflow|sync: (negative|R?[uU]nlock of))/,
   // Rust
   /on a `None` value|index out of bounds: |out of range for slice|slice index starts at|already (mutably )?borrowed/,

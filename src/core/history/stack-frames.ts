@@ -40,9 +40,11 @@ interface Form {
   readonly order?: 'innermost-last' | 'handler-first';
   /** Captures the source file and line. It is tried on the frame's line together with the next. */
   readonly source?: RegExp;
+  /** Whether the line alone could be something else. */
+  readonly needsSource?: true;
 }
 
-const isNative = (name: string, file: string) => NATIVE_FILES.test(file) || NATIVE_NAMES.test(name);
+export const isNative = (name: string, file: string): boolean => NATIVE_FILES.test(file) || NATIVE_NAMES.test(name);
 
 /** The first form that has a frame of the program's own code counts. */
 const FORMS: readonly Form[] = [
@@ -67,6 +69,13 @@ const FORMS: readonly Form[] = [
     line: /^(?<file>(?:[\w.~%-]+\/)*(?<name>[\w%-]+\.\S+?))\([^()]*\)$/,
     isForeign: (_, path) => GO_LIBRARY.test(path),
     source: /\n\s+(.+\.go):(\d+)/,
+  },
+  // zap prints the functions of Go without their arguments.
+  {
+    line: /^(?<file>(?:[\w.~%-]+\/)*(?<name>[\w%-]+\.(?:\(\*\w+\)\.)?[\w.]+))$/,
+    isForeign: (_, path) => GO_LIBRARY.test(path),
+    source: /\n\s+(.+\.go):(\d+)/,
+    needsSource: true,
   },
   {
     line: /^\s+at (?:async |new )?(?:[\w.@-]*\/+)?(?<name>[\w$.<>]+) ?\((?<file>.*)/,
@@ -95,12 +104,12 @@ const FORMS: readonly Form[] = [
 const WASM_STACK = /^(trapped: |overflowed its stack$)/;
 
 export function isFrame(line: string): boolean {
-  return line.length <= LONGEST_FRAME && FORMS.some((form) => form.line.test(line));
+  return line.length <= LONGEST_FRAME && FORMS.some((form) => !form.needsSource && form.line.test(line));
 }
 
 /** The innermost frame of the program's own code in the report of a crash. */
 export function ownFrameIn(report: readonly string[]): string | undefined {
-  return ownFramesIn(report)[0]?.name;
+  return ownFramesIn(report).find(({ at, source }) => !source || isFrame(report[at] ?? ''))?.name;
 }
 
 /** All such frames, the innermost first. */
@@ -119,13 +128,14 @@ export function ownFramesIn(report: readonly string[]): Frame[] {
 }
 
 /** Innermost first. */
-function framesOf(report: readonly string[], { line, isForeign, order, source }: Form): Frame[] {
+function framesOf(report: readonly string[], { line, isForeign, order, source, needsSource }: Form): Frame[] {
   const frames = report.flatMap((text, at) => {
     const groups = text.length <= LONGEST_FRAME && line.exec(text)?.groups;
     if (!groups) return [];
     const file = groups.file ?? '';
     const name = demangled(groups.name?.trim() ?? '') || `${file.replace(/.*\//, '')}+${groups.offset ?? '?'}`;
     const [, path, number] = source?.exec(`${text}\n${report[at + 1]?.slice(0, LONGEST_FRAME) ?? ''}`) ?? [];
+    if (needsSource && !path) return [];
     return { name, at, isOwn: !isForeign(name, file), source: path ? { file: path, line: Number(number) } : undefined };
   });
   if (order === 'innermost-last') return frames.reverse();

@@ -1,7 +1,5 @@
 import type { ClusterOptions } from '../../backends/cluster.js';
-import { CrashReports, type Finding } from '../../backends/crashes/crash-reports.js';
-import { mayBePanic } from '../../backends/crashes/find-panics.js';
-import { plainText } from '../../backends/crashes/log-line.js';
+import { CrashReports, type Finding, mayReportCrash } from '../../backends/crashes/crash-reports.js';
 import { type Crash, type End, SHUTDOWN_US, type Situation } from '../../backends/crashes/rule.js';
 import type { World } from '../../backends/sim/world.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -34,9 +32,9 @@ export class GuestCrashes {
   constructor(
     private readonly world: World,
     private readonly node: Watched,
-    options: Pick<ClusterOptions, 'onCrash' | 'onNote'>,
+    private readonly options: Pick<ClusterOptions, 'onCrash' | 'onNote' | 'system'>,
   ) {
-    this.reports = new CrashReports(node.id, options);
+    this.reports = new CrashReports(node.id, options, options.system);
   }
 
   started(): void {
@@ -44,7 +42,7 @@ export class GuestCrashes {
   }
 
   logged(text: string): void {
-    if (!mayBePanic(text.includes('\x1b') ? plainText({ text }) : text)) return;
+    if (!mayReportCrash(text, this.options.system)) return;
     this.suspects.push({ timeUs: this.world.nowUs, situation: this.node.situation() });
     this.wait();
   }

@@ -28,6 +28,7 @@ import { GuestCrashes } from './guest-crashes.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
 import type { GuestWorld } from './guest-world.js';
+import { followingLogFiles } from './log-files.js';
 import { limitMetBy } from './met-limit.js';
 import { neededFolders } from './needed-folders.js';
 import { Outlets } from './outlets.js';
@@ -173,6 +174,7 @@ export class GuestNode extends SimNode {
     this.lastBoot ??= new Boot(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
     this.caveats.ofProcess = [];
     const toLog = (line: string) => this.addToLog(line);
+    const toLogFile = options.system.logFiles && followingLogFiles(options.system.logFiles, toLog);
     const toRole = (line: string) => (isSdkNotice(line) ? toLog(line) : role.read?.(id, line));
     const outputs = {
       stdout: new LineSplitter(MOST_LINE_BYTES, role.read ? toRole : toLog),
@@ -214,7 +216,8 @@ export class GuestNode extends SimNode {
           throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
         }
       },
-      onDiskStep: (step, path) => {
+      onDiskStep: (step, path, written) => {
+        if (written) toLogFile?.(path, written);
         this.outlets?.onDiskStep(step, path);
         options.onDiskStep?.(world.nowUs, id, step, path);
       },

@@ -59,7 +59,7 @@ export interface ProcessContext extends Equipment {
   readonly hostName?: string | undefined;
   readonly random: Random;
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
-  readonly onDiskStep: (step: DiskStep, path: string) => void;
+  readonly onDiskStep: (step: DiskStep, path: string, written?: Uint8Array) => void;
   /** The files to which the process writes its protocol steps and its assertions. */
   readonly outlets?: OutletFinder | undefined;
   /** Present if the machine has volumes. */

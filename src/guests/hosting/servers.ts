@@ -1,6 +1,5 @@
-import { posix } from 'node:path';
 import { AfterStarts } from '../../backends/after-starts.js';
-import { hasName } from '../../backends/docker/containers/data-files.js';
+import { isAmong } from '../../backends/docker/containers/data-files.js';
 import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
 import { PORTLESS_US } from '../../backends/ties/restarts.js';
@@ -85,11 +84,9 @@ export abstract class Servers implements GuestRole {
 
   dataFiles(id: NodeId): DataFile[] {
     const patterns = this.context.options.system.dataFiles ?? [];
-    const isWanted = (path: string) =>
-      patterns.some((each) => posix.dirname(each) === posix.dirname(path) && hasName(each, path));
     const files = this.node(id)
       .disk.system.files()
-      .filter(([path]) => isWanted(path));
+      .filter(([path]) => isAmong(patterns, path));
     return files.map(([path, { current }]) => {
       const { written } = current;
       return { path, bytes: written.slice(0, written.findLastIndex((byte) => byte !== 0) + 1) };

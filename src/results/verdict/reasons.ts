@@ -57,6 +57,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   'node-taken-away': { effect: 'excused', because: "a fault was killing or removing the command's node" },
   'companion-exit': { effect: 'unproven', because: 'the exit of an auxiliary machine is not necessarily a bug' },
   restarted: { effect: 'excused', because: 'the command exited during startup, and has a restart policy' },
+  'harmless-line': { effect: 'excused', because: 'the adapter lists the line in `harmlessLines`' },
   'ended-from-outside': { effect: 'doubted', because: 'the node lacked memory or space, or was killed from outside' },
   'never-ready': { effect: 'doubted', because: 'the node never answered, so its command may be wrong' },
   'broken-assertion': { effect: 'consequence', because: 'a failed assertion made the program stop' },

@@ -212,7 +212,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 14,
-    what: 'what the record of a crash says of its place',
+    what: 'which lines of a log count as crashes, and what the record of a crash says',
     affects: ({ facts, checks }) =>
       facts.programHash !== undefined &&
       checks.some(

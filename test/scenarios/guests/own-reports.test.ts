@@ -11,6 +11,7 @@ import races from '../../guests/native/systems/races.js';
 import { compile } from '../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { buildRaces, NATIVE_GUESTS } from '../../support/native-systems.js';
+import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(undefined);
 const folder = buildFolder();
@@ -34,7 +35,7 @@ describe.skipIf(cannotRun || lacksTool('rustc'))('a program in Rust', () => {
     compile('mistakes', { compiler: 'rustc', args: [...flags, 'mistakes.rs'], folder: 'native/mistakes' });
   const PLACES = ['reads+1', 'reads+2', 'writes+1'].map((each) => `mistakes::check_${each}: left == right`);
 
-  it.each(['plain'])('has one failure for each assertion of a file: %s', async (what) => {
+  it.each(['plain', 'hook'])('has one failure for each assertion of a file: %s', async (what) => {
     expect(placesIn(await runWith(await build('-g'), what))).toEqual(PLACES);
   });
 
@@ -51,10 +52,48 @@ describe.skipIf(cannotRun || lacksTool('rustc'))('a program in Rust', () => {
 });
 
 describe.skipIf(cannotRun || lacksTool('go'))('a program in Go', () => {
-  const build = (...args: string[]) => compile('mistakes', { compiler: 'go', args, folder: 'native/mistakes/go' });
+  const build = () => compile('mistakes', { compiler: 'go', args: [], folder: 'native/mistakes/go' });
   const PLACES = [2, 4].map((line) => `main.serve+${line}: assignment to entry in nil`);
 
-  it.each(['plain'])('has one failure for each line at which a handler panics: %s', async (what) => {
-    expect(placesIn(await runWith(await build(), what))).toEqual(PLACES);
+  it.each(['plain', 'caller', 'prefix', 'json', 'recover', 'file'])(
+    'has one failure for each line at which a handler panics: %s',
+    async (what) => {
+      expect(placesIn(await runWith(await build(), what, { logFiles: ['/assay/data/*.log'] }))).toEqual(PLACES);
+    },
+  );
+
+  // The first build compiles the standard library again.
+  inTurn(it)('has one failure for each data race, which names both lines', async () => {
+    const env = { CGO_ENABLED: '1', CC: 'cc' };
+    const program = await compile('mistakes', { compiler: 'go', args: ['-race'], folder: 'native/mistakes/go', env });
+    const record = await runWith(program, 'race');
+    expect(placesIn(record)).toEqual(['main.count+1: data race', 'main.count+2: data race']);
+    expect(record.checks[0]?.summary).toContain('main.count (main.go:36) and main.count (main.go:36)');
   });
 });
+
+describe.skipIf(cannotRun || process.arch !== 'x64').each([
+  ['thread', ['count+1: data race', 'count+2: data race']],
+  ['address', ['overrun+2: heap-buffer-overflow']],
+  ['undefined', ['main+3: signed integer overflow']],
+])('a program in C with -fsanitize=%s', (sanitizer, places) => {
+  const args = ['-g', '-Wall', '-Werror', '-pthread', `-fsanitize=${sanitizer}`, 'mistakes.c'];
+  const build = () => compile('mistakes', { compiler: 'cc', args, folder: 'native/mistakes' });
+
+  it('is valid if it only forks, exits and waits in a busy loop', async () => {
+    expect((await runWith(await build(), 'nothing')).verdict).toBe('valid');
+  });
+
+  it('has one failure for each place that is reported', async () => {
+    const record = await runWith(await build(), sanitizer);
+    expect([record.verdict, record.checks[0]?.anomalies[0]?.kind]).toEqual(['invalid', 'sanitizer-report']);
+    expect(placesIn(record)).toEqual(places);
+  });
+});
+
+it.each([{ fatalLines: [/.*/] }, { harmlessLines: [''] }, { logFiles: ['server.log'] }])(
+  'an adapter with %o is refused',
+  (field) => {
+    expect(() => runWith('mistakes', 'nothing', field)).toThrow(Object.keys(field)[0]);
+  },
+);

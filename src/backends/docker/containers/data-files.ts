@@ -9,6 +9,11 @@ export function hasName(pattern: string, name: string): boolean {
   return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }
 
+/** Whether one of these absolute patterns matches the path. */
+export function isAmong(patterns: readonly string[], path: string): boolean {
+  return patterns.some((each) => posix.dirname(each) === posix.dirname(path) && hasName(each, path));
+}
+
 /**
  * The files of a folder whose names match, sorted by path. Zeros at a file's end are left out.
  *

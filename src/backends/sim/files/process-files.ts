@@ -55,7 +55,7 @@ interface Context {
   readonly isFinal?: boolean;
   readonly wallUs: () => Micros;
   /** Called when the step has taken effect. */
-  readonly onStep: (step: DiskStep, path: string) => void;
+  readonly onStep: (step: DiskStep, path: string, written?: Uint8Array) => void;
   readonly outlets?: OutletFinder | undefined;
 }
 
@@ -312,7 +312,7 @@ export class Opened implements OpenFile {
     time.spend(CHANGE_US);
     disk.observer?.beforeChange(file, change, time);
     const undo = file.change({ ...change, number: disk.system.nextNumber(), timeUs: time.reachedUs });
-    time.defer(() => onStep(step, this.path), isFinal ? undefined : undo);
+    time.defer(() => onStep(step, this.path, change.bytes), isFinal ? undefined : undo);
   }
 
   /** The size up to which a file may grow. On a full disk, a file can still fill its last block and its reserved room. */

@@ -55,6 +55,10 @@ const AMOUNT: Field = { schema: z.union([z.number().nonnegative(), z.literal(Inf
 const SIZE: Field = { schema: z.union([z.int().min(1), z.literal(Infinity)]), is: 'a number of nodes' };
 const PORT: Field = { schema: port, is: 'a port number' };
 const WORDS: Field = { schema: z.union([z.string(), LIST.schema]), is: 'a list of command arguments' };
+const LINES: Field = {
+  schema: z.array(z.union([z.string().min(1), z.instanceof(RegExp).refine((pattern) => ''.search(pattern) < 0)])),
+  is: 'a list of texts or regular expressions, none of which matches an empty line',
+};
 
 const oneOf = (...choices: readonly (string | number)[]): Field => ({
   schema: z.literal(choices),
@@ -129,6 +133,12 @@ export const GROUPS = {
     words: value(OBJECT),
     logSteps: CODE,
     dataFiles: value(TEXTS),
+    logFiles: value({
+      schema: z.array(z.string().regex(/^(\/[^/*]+)*\/[^/]+$/)),
+      is: "a list of absolute paths, with `*` only in a file's name",
+    }),
+    fatalLines: value(LINES),
+    harmlessLines: value(LINES),
     traceSpecification: OBJECT,
     mutants: LIST,
   } satisfies Record<keyof Observation<never>, Field>,

@@ -1,6 +1,9 @@
 // Everything besides the general registers in which a loop could leave a trace.
 #include "loops.h"
 
+// A region this large is a sanitizer's shadow. It only mirrors other memory, and listing its pages takes many seconds.
+#define SHADOW_BYTES (1UL << 40)
+
 static void add_page(Snapshot *snapshot, const Thread *thread, Address page) {
   char block[BLOCK_BYTES];
   for (Address at = page; at < page + PAGE_BYTES && peek(thread, at, block, sizeof block); at += sizeof block) {
@@ -27,7 +30,8 @@ void take_snapshot(const Thread *thread, Snapshot *snapshot) {
   FILE *maps = open_about(thread->id, "maps");
   FILE *pagemap = open_about(thread->id, "pagemap");
   for (Region region; next_region(maps, &region);) {
-    if (region.is_writable) add_region(snapshot, thread, fileno(pagemap), &region);
+    if (!region.is_writable || region.to - region.from >= SHADOW_BYTES) continue;
+    add_region(snapshot, thread, fileno(pagemap), &region);
   }
   fclose(pagemap);
   fclose(maps);

@@ -19,3 +19,10 @@ bool is_described(int copy, const struct stat *status);
 // The content of such a file. Its `at` is NULL if the simulator lacks it. It is valid until the next call.
 Bytes description_of(int copy);
 long read_description(Thread *thread, const Transfer *transfer);
+
+// leak-check.c
+
+// Whether the path is /proc/PID/environ of a program that was built with ASan.
+bool is_environment_of_asan(const char *path);
+// The text of that file. It lasts until the next call.
+Bytes environment_without_leak_check(const char *path);

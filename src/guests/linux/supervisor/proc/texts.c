@@ -34,7 +34,7 @@ bool is_described(int copy, const struct stat *status) {
   if (!is_in_real_proc(status)) return false;
   path_of(copy, path);
   for (size_t at = 0; at < COUNT(STEADY); at++) {
-    if (strcmp(basename(path), STEADY[at]) == 0) return false;
+    if (strcmp(basename(path), STEADY[at]) == 0) return is_environment_of_asan(path);
   }
   return true;
 }
@@ -59,6 +59,7 @@ Bytes description_of(int copy) {
   pid_t process = 0;
   pid_t task = 0;
   path_of(copy, path);
+  if (is_environment_of_asan(path)) return environment_without_leak_check(path);
   sscanf(path, REAL_PROC "/%d/task/%d", &process, &task);
   const Thread *about = thread_with(task ?: process);
   const char *state = !about || about->state == HAS_LEFT ? "Z" : about->state == RUNNABLE ? "R" : "S";

@@ -24,7 +24,9 @@ function after(
       onNote: (text, excuse, crash) =>
         events.push({ kind: 'note', timeUs, text, ...(excuse && { excuse }), ...(crash && { crash }) }),
     };
-    const reports = new CrashReports('n1', given.isCompanion ? ofCompanion(listeners) : listeners);
+    const reports = new CrashReports('n1', given.isCompanion ? ofCompanion(listeners) : listeners, {
+      harmlessLines: ['CancellationException'],
+    });
     const log = lines.map((text) => ({ timeUs, text }));
     const situation = { hasAnswered: true, machine: {}, ...given };
     if (code !== 'lives') reports.report(reports.ofEnd(log, timeUs, { kind: 'exited', code }, situation));
@@ -79,6 +81,10 @@ export const OF_CRASHES = {
   'lost-connection': {
     hit: after(java('net.SocketException'), 'lives'),
     nearMiss: after(java('net.SocketException'), 1),
+  },
+  'harmless-line': {
+    hit: after(java('util.concurrent.CancellationException'), 'lives'),
+    nearMiss: after(java('util.concurrent.CancellationException'), 1),
   },
   shutdown: {
     hit: after(java('lang.InterruptedException'), 'lives', { isStopping: true }),

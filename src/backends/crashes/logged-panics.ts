@@ -1,0 +1,122 @@
+// A panic that has passed through a logger has a prefix, or stands inside JSON or logfmt. This file restores the lines
+// that the runtime would have printed, so that `findPanics` needs only one pattern for each runtime.
+import { readLogLine } from '../../core/kernel/log-lines.js';
+import { isLastMessage, mayBePanic } from './find-panics.js';
+
+/** A quick test, which nearly all lines fail. */
+const HINT = /panic|Panic|PANIC|xception in thread|Sanitizer: |DATA RACE|runtime error: /;
+
+/** Where a runtime's words may begin within a line. */
+const HEADING =
+  /http2?: panic serving |(thread '[^']*' (\(\d+\) )?)?panicked at |Exception in thread |(==\d+==\s*)?(WARNING|ERROR): (\w+Sanitizer: |DATA RACE)|\S+:\d+:\d+: runtime error: /;
+
+/** A logger's prefix ends in a sign, a number or a level, and a sentence that quotes a panic does not. */
+const PREFIX = /(^|[\]):|>\d-]\s+|\]|\t|\b(ERRO?R?|FATAL|CRIT\w*|WARN\w*|PANIC) +)$/;
+
+/** Assay puts the name of a program `beside` the server before its lines. Its panics are not the server's. */
+const OF_HELPER = /^(?!(panic|error|fatal):)[\w.-]+: /i;
+
+const RUST_LOCATION = /^\S+\.rs:\d+(:\d+)?$/;
+const UNCAUGHT = /\b(?:ERROR|FATAL|SEVERE|error)\b.*\bUncaught exception in thread:? ['"[]?([^'"\]:]+)/;
+const JAVA_EXCEPTION = /^[\w$]+\.[\w$.]+(: |$)/;
+
+/** A report whose every line has the prefix is at most this long. */
+const REPORT_LINES = 200;
+
+/** The lines, with the panics in them unwrapped. Lines that hold none stay as they are. */
+export function unwrapPanics<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {
+  let open: { readonly until: number; readonly strip: (text: string) => string } | undefined;
+  return lines.flatMap((line, at) => {
+    const { text } = line;
+    const thread = JAVA_EXCEPTION.test(text) && UNCAUGHT.exec(lines[at - 1]?.text ?? '')?.[1];
+    if (thread) return { ...line, text: `Exception in thread "${thread}" ${text}` };
+    const inner = unwrap(text);
+    const strip = inner?.length === 1 ? stripperOf(text, inner[0] ?? '') : undefined;
+    const next = inner?.[1] ?? (strip ?? String)(lines[at + 1]?.text ?? '');
+    // Programs also use these words for an exception that they handle, but then print no stack.
+    if (inner && (!inner[0]?.startsWith('Exception in') || /^(\s+at |Traceback )/.test(next))) {
+      open =
+        strip && /^(\s|goroutine \d|Traceback |(read|write) )/i.test(next)
+          ? { until: at + REPORT_LINES, strip }
+          : undefined;
+      return inner.map((each) => ({ ...line, text: each }));
+    }
+    return open && at < open.until && !isLastMessage(text) ? { ...line, text: open.strip(text) } : line;
+  });
+}
+
+/** A quick test of a single line, like {@link mayBePanic}. */
+export function mayWrapPanic(text: string): boolean {
+  return HINT.test(text) && (unwrap(text) !== undefined || UNCAUGHT.test(text));
+}
+
+function unwrap(text: string): string[] | undefined {
+  if (!HINT.test(text) || isLastMessage(text)) return undefined;
+  // Only Go's `log` is known to put such a prefix before the first line of a panic alone.
+  if (OF_HELPER.test(text) && !text.includes(': panic serving ')) return undefined;
+  const lines = partsOf(text).flatMap(withoutPrefix);
+  return lines.join('\n') !== text && lines.some(mayBePanic) ? lines : undefined;
+}
+
+/** The message with its error, and then the stack. Other fields are data, which may quote anything. */
+function partsOf(text: string): string[] {
+  // The console format of zap ends in JSON.
+  const [, head, json] = /^([^{]*)\t\{(".*\})$/.exec(text) ?? [];
+  const entry = json ? `{"msg":${JSON.stringify(head)},${json}` : text;
+  const isJson = entry.startsWith('{');
+  const { message, fields } = isJson ? readLogLine(entry) : readPairs(entry);
+  const field = (name: RegExp): string[] => fields.filter(([each]) => name.test(each)).map(([, value]) => value);
+  const said = field(/^(err(or)?|panic([._](payload|message|value))?|recover(ed)?|payload|reason)$/i);
+  const [file, line] = [field(/^panic\.file$/), field(/^panic\.line$/)];
+  const location = [...field(/^(panic\.)?location$/), `${file}:${line}`].find((each) => RUST_LOCATION.test(each));
+  const isHook = /\bpanic(ked| occurred)\b/i.test(message) || field(/^panic\./).length > 0;
+  if (location && isHook && !message.includes('panicked at '))
+    return [`panicked at ${location}: ${said[0] ?? message}`];
+  const stacks = field(/stack|trace$|^exception$/i);
+  if (!isJson && stacks.length === 0 && field(/^(msg|message)$/).length === 0 && !text.includes('\\n')) return [text];
+  const thread = UNCAUGHT.exec(`${readLogLine(text).level} ${message}`)?.[1];
+  const parts = thread ? [`Exception in thread "${thread}" ${stacks[0]}`] : [[message, ...said].join(': '), ...stacks];
+  return parts
+    .flatMap((part) => part.split(/\r?\n/))
+    .map((each) => each.replace(/[^\P{Cc}\t]/gu, ''))
+    .filter((each) => each.trim() !== '');
+}
+
+/** Unlike `readLogLine`, it reads long lines too, and restores newlines. */
+function readPairs(text: string): { message: string; fields: (readonly [string, string])[] } {
+  const unescaped = (value: string): string =>
+    value.replace(/\\([nt"\\])/g, (_, sign: string) => ({ n: '\n', t: '\t' })[sign] ?? sign);
+  const pairs = [...text.matchAll(/(?<!\S)([\w.]+)=(?:"((?:[^"\\]|\\.)*)"|(\S*))/g)];
+  const fields = pairs.map(([, name = '', quoted, bare = '']) => [name, unescaped(quoted ?? bare)] as const);
+  const message = fields.find(([name]) => /^(msg|message)$/.test(name))?.[1];
+  return { message: message ?? unescaped(text.slice(0, pairs[0]?.index)).trim(), fields };
+}
+
+function withoutPrefix(text: string): string[] {
+  const at = text.search(HEADING);
+  const rest = text.slice(at);
+  const isQuoted = text.slice(0, at).split('"').length % 2 === 0;
+  if (at < 0 || isQuoted || !(rest.startsWith('http') || PREFIX.test(text.slice(0, at)))) return [text];
+  if (rest.startsWith('http') && /^\d{4}\/\d\d\/\d\d [\d:.]+ http/.test(text)) return [text];
+  // A hook of Rust gets no name of a thread, and may put the message before or after the file.
+  const {
+    thread = "thread '<unknown>' ",
+    before,
+    where,
+    column = ':0',
+    after,
+  } = /^(?<thread>thread '.*?)?panicked at (?:'(?<before>.*)'[:,] )?(?<where>\S+\.rs:\d+)(?<column>:\d+)?:? ?(?<after>.*)$/.exec(
+    rest,
+  )?.groups ?? {};
+  if (!where || mayBePanic(text)) return [rest];
+  return [`${thread}panicked at ${where}${column}:`, before ?? after ?? ''].filter(Boolean);
+}
+
+/** Takes the same wrapping off a later line, whose time differs. */
+function stripperOf(text: string, inner: string): ((later: string) => string) | undefined {
+  if (text.startsWith('{')) return (later) => (later.startsWith('{') ? readLogLine(later).message : later);
+  if (!text.endsWith(inner)) return undefined;
+  const literal = text.slice(0, -inner.length).replace(/[^\w\s]/g, '\\$&');
+  const prefix = new RegExp(`^${literal.replace(/\d+/g, '\\d+')}`);
+  return (later) => later.replace(prefix, '');
+}

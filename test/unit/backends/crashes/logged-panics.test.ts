@@ -1,0 +1,110 @@
+import { expect, it } from 'vitest';
+import { CrashReports, mayReportCrash } from '../../../../src/backends/crashes/crash-reports.js';
+import type { NamedLines } from '../../../../src/backends/crashes/named-lines.js';
+import type { Situation } from '../../../../src/backends/crashes/rule.js';
+import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
+
+/** The excuse or else the place of each finding. Without a `code`, the process lives on. */
+function findingsIn(text: string, given: NamedLines & Partial<Situation> & { code?: number } = {}) {
+  const log = text.split('\n').map((line) => ({ text: line, timeUs: 0 }));
+  const reports = new CrashReports('n1', { onNote: () => {} }, given);
+  const { code, ...situation } = { hasAnswered: true, ...given };
+  const ofEnd = code === undefined ? [] : [reports.ofEnd(log, 0, { kind: 'exited', code }, situation)];
+  // The simulator reads a log only after such a line.
+  const survived = log.some((line) => mayReportCrash(line.text, given)) ? reports.ofLog(log, () => situation) : [];
+  return [...survived, ...ofEnd].map(({ crash, excuse }) => excuse ?? placeOfCrash(crash));
+}
+
+const json = JSON.stringify;
+const STACK =
+  'goroutine 7 [running]:\nmain.guard.func1()\n\t/a.go:3 +0x1\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:7 +0x1\nmain.get(0x1)\n\t/a.go:9 +0x1';
+const OF_ZAP = 'main.guard.func1\n\t/a.go:3\nruntime.gopanic\n\t/go/src/runtime/panic.go:7\nmain.get\n\t/a.go:9';
+const HANDLER = `http: panic serving 10.0.0.9:4711: no key\n${STACK}`;
+const JAVA = 'java.lang.IllegalStateException: no key\n\tat a.Log.get(Log.java:7)';
+const race = (one: string, other: string) =>
+  `==================\nWARNING: DATA RACE\nWrite at 0x01 by goroutine 7:\n  runtime.mapassign()\n      /go/map.go:1 +0x0\n  main.${one}()\n      /a.go:9 +0x1\n\nPrevious read at 0x01 by main goroutine:\n  main.${other}()\n      /a.go:9 +0x1\n\nGoroutine 7 (running) created at:\n  main.main()\n      /a.go:2 +0x1\n==================`;
+const RACE = 'main.get:9 and main.put:9: data race';
+const OVERFLOW =
+  "log.c:7:9: runtime error: signed integer overflow: 2147483647 + 1 cannot be represented in type 'int'";
+
+it.each([
+  `kv: 12:00:01 server.go:3: ${HANDLER}`,
+  HANDLER.replace(/^/gm, '2026-01-02 12:00:01 [ERROR] '),
+  `time=2026-01-02T12:00:01Z level=INFO msg=${json(HANDLER)}`,
+  json({ level: 'error', msg: 'recovered from panic', panic: 'no key', stack: STACK }),
+  json({ level: 'error', msg: 'handler panicked', error: 'no key', stacktrace: OF_ZAP }),
+  `12:00:01\tERROR\thandler panicked\t${json({ error: 'no key', stack: STACK })}`,
+  `12:00:01 ERROR handler panicked err="no key" stack=${json(STACK)}`,
+  `12:00:01 recovered from panic: no key\n${STACK}`,
+  `12:00:01 caught a panic: no key, stack: ${STACK}`,
+  `12:00:01 no key\n${STACK}`,
+])('a panic of Go is found once in %j', (text) => {
+  expect(findingsIn(`ready\n${text}\nserving`)).toEqual(['main.get: no key']);
+});
+
+it.each([
+  'panicked at src/log.rs:4:5:\nno key',
+  '2026-01-02T12:00:01Z ERROR kv::hook: panicked at src/log.rs:4:5:\nno key',
+  "[2026-01-02T12:00:01Z ERROR panic] thread 'raft' panicked at 'no key': src/log.rs:4",
+  '12:00:01 ERROR A panic occurred panic.payload="no key" panic.location="src/log.rs:4:5"',
+  json({ level: 'ERROR', fields: { message: 'panicked at src/log.rs:4:5:\nno key' } }),
+])('a panic of Rust is found once in %j', (text) => {
+  expect(findingsIn(text)).toEqual(['log.rs: no key']);
+});
+
+it.each([
+  `12:00:01 ERROR [stderr] Exception in thread "raft" ${JAVA}`,
+  `[12:00:01] ERROR Uncaught exception in thread 'raft':\n${JAVA}`,
+  json({ level: 'ERROR', message: 'Uncaught exception in thread raft', stack_trace: JAVA }),
+])('an uncaught exception of Java is found once in %j', (text) => {
+  expect(findingsIn(text)).toEqual(['a.Log.get: IllegalStateException no key']);
+});
+
+it.each([
+  json({ level: 'info', msg: 'stored', value: HANDLER }),
+  `level=info msg=stored value=${json(HANDLER)}`,
+  "got the message thread 'main' panicked at src/main.rs:1:1:",
+  "backup: thread 'main' panicked at src/main.rs:1:1:\nbackup: no server",
+  '12:00:01 WARN Exception in thread "sender" java.io.IOException: closed, retrying',
+  '12:00:01 INFO recovered from snapshot; panic recovery is on; recovered from panic: 0',
+  '12:00:01 slow request\ngoroutine 7 [running]:\nmain.get(0x1)\n\t/a.go:9 +0x1',
+  `12:00:01 panic recovered: net/http: abort Handler\n${STACK}`,
+  '12:00:01 ERROR script.lua:3:1: runtime error: no such key',
+  '==7==WARNING: AddressSanitizer failed to allocate 0x10 bytes',
+])('nothing is found in %j', (text) => {
+  expect(findingsIn(text)).toEqual([]);
+});
+
+it('a panic over a full disk is excused although the program logs it and raises it again', () => {
+  const text = `giving up\n${STACK}\npanic: no space left on device\n${STACK}`;
+  expect(findingsIn(text, { code: 2, disk: 'full' })).toEqual(['bad-disk']);
+});
+
+it('a race is named by both accesses in any order, and no fault excuses it', () => {
+  const text = [race('get', 'put'), race('put', 'get'), race('get', 'get')].join('\n');
+  expect(findingsIn(text, { disk: 'damaged' })).toEqual([RACE, RACE, 'main.get:9: data race']);
+});
+
+it('a report explains the exit that follows it, but hides no other crash', () => {
+  expect(findingsIn(race('get', 'put'), { code: 66 })).toEqual([RACE]);
+  expect(findingsIn(`${race('get', 'put')}\ncannot vote`, { code: 1 })).toEqual([RACE, 'cannot vote']);
+  expect(findingsIn(OVERFLOW, { code: 139 })).toEqual(['log.c:7: signed integer overflow', 'SIGSEGV']);
+});
+
+it("an adapter's fatal lines are violations, except for its harmless ones", () => {
+  const named = { fatalLines: [/BUG/g], harmlessLines: ['cache'] };
+  expect(findingsIn('BUG in log\nBUG in vote\nfine\nBUG in cache', named)).toEqual([
+    'BUG in log',
+    'BUG in vote',
+    'harmless-line',
+  ]);
+});
+
+it('a harmless line excuses neither another report nor the end of a process', () => {
+  const harmlessLines = ['main.stats', 'no key'];
+  expect(findingsIn(`${race('get', 'put')}\n${race('stats', 'put')}`, { harmlessLines })).toEqual([
+    RACE,
+    'harmless-line',
+  ]);
+  expect(findingsIn(`panic: no key\n${STACK}`, { harmlessLines, code: 2 })).toEqual(['main.get: no key']);
+});
