@@ -29,6 +29,8 @@ export interface LoadEvidence {
   readonly warnings: readonly string[];
 }
 
+const ALLOWED_ABSENCE = 'A node did not come back after a fault, which the adapter allows with `mayStayDown`.';
+
 export interface EvidenceOptions {
   /** Replaces the demands on the numbers of operations. */
   readonly load?: LoadEvidence;
@@ -57,6 +59,8 @@ export interface EvidenceOptions {
   readonly nodes?: number;
   /** How many nodes it needs to serve. Default: a majority. */
   readonly quorum?: number | undefined;
+  /** Whether a node that does not come back is only a warning. Default: false. */
+  readonly mayStayDown?: boolean | undefined;
   /** The machines that are no nodes. Default: none. */
   readonly companions?: readonly MachineId[];
   /** Whether the nemeses should cause at least one leader change. */
@@ -141,7 +145,10 @@ class EvidenceChecker implements Checker {
     if ((this.options.nodes ?? 3) > 2) this.underFaults.observe(event);
     if (event.kind !== 'fault') return;
     const { phase, probe, nemesis } = event;
-    if (!probe.confirmed && !probe.accepted && !this.treasons.isExcused(event)) this.unconfirmed.push(event);
+    const hasFailed = !probe.confirmed && !probe.accepted && !this.treasons.isExcused(event);
+    if (hasFailed && this.options.mayStayDown && bringsNodesBack(event)) {
+      if (!this.startWarnings.includes(ALLOWED_ABSENCE)) this.startWarnings.push(ALLOWED_ABSENCE);
+    } else if (hasFailed) this.unconfirmed.push(event);
     if (hitNothing(event)) this.confirmedBy.set(nemesis, (this.confirmedBy.get(nemesis) ?? 1) - 1);
     if (phase === 'heal') return;
     if (nemesis === SECOND_START && 'nodes' in event.fault) {
@@ -249,9 +256,7 @@ class EvidenceChecker implements Checker {
 
   /** The heals after which a node did not return to service. */
   private notBack(): FaultEvent[] {
-    return this.unconfirmed.filter(
-      ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !hasTrait(fault.kind, 'timed-probe'),
-    );
+    return this.unconfirmed.filter(bringsNodesBack);
   }
 
   private doubts(): string[] {
@@ -387,4 +392,8 @@ function byReason(faults: LeftOut): { kinds: string; why: string }[] {
     kinds: kindsIn(faults.filter(({ reason }) => reason === why)),
     why: why.replace(/\.$/, ''),
   }));
+}
+
+function bringsNodesBack({ phase, fault }: FaultEvent): boolean {
+  return phase === 'heal' && 'nodes' in fault && !hasTrait(fault.kind, 'timed-probe');
 }

@@ -19,6 +19,7 @@ import { MembershipChanges } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import type { QuorumRule } from './quorum.js';
 import { ReadsFirst } from './reads-first.js';
+import { AbsentNodes } from './rest/absent-nodes.js';
 import { LastPhase } from './rest/last-phase.js';
 import { Members } from './rest/members.js';
 import { SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
@@ -41,6 +42,7 @@ export interface LivenessOptions {
   readonly readsFirst?: boolean;
   readonly timeLimitMs: number;
   readonly recoveryMs: number;
+  readonly startTimeoutMs?: number | undefined;
   readonly operationTimeoutMs: number;
   /** Whether the nodes themselves report who the leader is. */
   readonly reportsLeader: boolean;
@@ -85,6 +87,7 @@ export class Liveness {
   private readonly members = new Members();
   readonly clientErrors = new ClientErrors();
   private readonly unserved: Unserved;
+  private readonly absentNodes: AbsentNodes | undefined;
   private readonly standstill: Standstill | undefined;
 
   constructor(private readonly options: LivenessOptions) {
@@ -96,6 +99,10 @@ export class Liveness {
     const { steadiness, catchUpMs, membershipChangeMs, electionMs = 0 } = this.limits;
     this.unserved = new Unserved(operationTimeoutMs);
     this.standstill = options.hasGuests ? new Standstill(this.limits) : undefined;
+    const intolerable = system.intolerable?.(systemOptions) ?? [];
+    const unsurvivable = [Object.keys(system.mayFailUnder?.(systemOptions) ?? {}), intolerable].flat();
+    const absence = { unsurvivable, limitMs: Math.max(recoveryMs, options.startTimeoutMs ?? 0, catchUpMs ?? 0) };
+    this.absentNodes = virtualTime && !system.mayStayDown ? new AbsentNodes(health, absence) : undefined;
 
     const excuses = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
       .filter(([, { treatment }]) => treatment === 'safety-only')
@@ -143,6 +150,7 @@ export class Liveness {
     this.leaderships.observe(event);
     this.readsFirst?.observe(event);
     this.members.observe(event);
+    this.absentNodes?.observe(event);
     this.unserved.observe(event);
     this.clientErrors.observe(event);
     this.standstill?.observe(event);
@@ -260,6 +268,8 @@ export class Liveness {
         health,
         unserved: this.unserved,
         members: this.members,
+        absentNodes: this.absentNodes,
+        mayStayDown: system.mayStayDown === true && health.kinds.size > 0,
         standstill: this.standstill,
         words: system.words ?? LEADER_WORDS,
         leader:

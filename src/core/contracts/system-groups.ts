@@ -124,6 +124,8 @@ export interface Limits<Options> extends Ignores<Options> {
    * none.
    */
   mayFailUnder?(options: Options): Readonly<Partial<Record<FaultKind, Weakness>>>;
+  /** Whether a correct node may stay down after its fault has healed, for example until an operator acts. Default: false. */
+  readonly mayStayDown?: boolean;
   /**
    * Operations per second that a healthy cluster with these options can always execute. A hunt then uses no more
    * clients than the cluster can serve before they time out. Absent: no limit.

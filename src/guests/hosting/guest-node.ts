@@ -16,7 +16,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { Random } from '../../core/kernel/random.js';
-import type { Micros } from '../../core/kernel/units.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { AimedLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
@@ -134,7 +134,9 @@ export class GuestNode extends SimNode {
   }
 
   override get servesWithinUs(): Micros {
-    return this.restarts.isTrying ? Number.POSITIVE_INFINITY : START_US;
+    return this.restarts.isTrying
+      ? Number.POSITIVE_INFINITY
+      : Math.max(START_US, usFromMs(this.cluster.options.startTimeoutMs ?? 0));
   }
 
   get alive(): boolean {

@@ -50,6 +50,7 @@ export function livenessOf(
     recoveryMs,
     operationTimeoutMs,
     nodes,
+    startTimeoutMs: options.startTimeoutMs,
     virtualTime: traits.virtualTime,
     hasGuests: areGuests(system, traits),
     isLean: options.lean === true,

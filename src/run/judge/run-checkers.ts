@@ -76,6 +76,7 @@ export function createWorkloadAndCheckers(
       })),
       nodes: options.nodes,
       quorum: quorumForCounts(plan),
+      mayStayDown: system.mayStayDown,
       companions: Object.keys(companionsOf(system, systemOptions)),
       leftOut,
       dropped,

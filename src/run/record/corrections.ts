@@ -219,6 +219,11 @@ const CORRECTIONS: readonly Correction[] = [
         ({ checker, verdict, marked }) => checker === CRASHES && (verdict !== 'valid' || marked !== undefined),
       ),
   },
+  {
+    revision: 14,
+    what: 'how long a restarted node may take to come back',
+    affects: ({ checks }) => checks.some(({ reason }) => reason === 'node-not-back'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

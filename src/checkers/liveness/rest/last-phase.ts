@@ -5,6 +5,7 @@ import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import { serviceOf } from '../availability.js';
 import type { CatchUp } from '../catch-up.js';
 import type { Health } from '../health.js';
+import type { AbsentNodes, Comeback } from './absent-nodes.js';
 import { Convergence } from './convergence.js';
 import { LoneRequests, type LoneRequestsOptions } from './lone-requests.js';
 import type { Members } from './members.js';
@@ -40,7 +41,9 @@ const WHOLE = { waits: 2, elections: 50 } as const;
 const MOST_REAL_US = usFromMs(60_000);
 
 /** What the run has shown when its last phase begins. */
-export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' | 'meanLeadUs'>, LoneRequestsOptions {
+export interface RunSoFar
+  extends Pick<SettledOptions, 'leader' | 'electionUs' | 'meanLeadUs' | 'mayStayDown'>,
+    LoneRequestsOptions {
   /** Without those that have had a twin or amnesia. */
   readonly nodes: readonly NodeId[];
   readonly words: NodeWords;
@@ -52,6 +55,8 @@ export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' |
   readonly health: Health;
   readonly unserved: Unserved;
   readonly members: Members;
+  /** Only in virtual time, where no busy machine can delay a start. */
+  readonly absentNodes?: AbsentNodes | undefined;
   /** Only for guests, whose waiting is costly. */
   readonly standstill?: Standstill | undefined;
   /**
@@ -81,6 +86,7 @@ export class LastPhase {
   readonly loneRequests: LoneRequests;
   /** Undefined if the nodes need not agree. */
   readonly settled: Settled | undefined;
+  private readonly comeback: Comeback | undefined;
   /** The nodes that served an update. */
   readonly serving = new Set<NodeId>();
   /** When the latest unsuccessful operation was invoked. */
@@ -95,8 +101,9 @@ export class LastPhase {
   ) {
     this.statuses = new Statuses(run.nodes);
     this.loneRequests = new LoneRequests(this.statuses, run);
+    this.comeback = run.absentNodes?.goal(this.statuses, startUs);
     const mustAgree = !run.wasSlow && run.excuse === undefined;
-    this.settled = mustAgree ? new Settled(run.health, run.members, this.statuses, run) : undefined;
+    this.settled = mustAgree ? new Settled(run.health, run.members, this.statuses, run, this.comeback) : undefined;
     this.convergence = new Convergence(run.wasSlow ? this.goalsIfSlow() : this.goals());
   }
 
@@ -105,7 +112,7 @@ export class LastPhase {
     const { virtualTime, nodes, operationTimeoutMs, electionUs } = this.run;
     const realUs = MOST_REAL_US + (nodes.length + 1) * usFromMs(operationTimeoutMs) + this.startUs;
     const [fromUs, waitUs] = virtualTime ? [this.drainedUs, this.virtualWaitUs] : [this.startUs, realUs];
-    return fromUs + WHOLE.waits * waitUs + WHOLE.elections * electionUs;
+    return Math.max(fromUs + WHOLE.waits * waitUs, this.comeback?.untilUs ?? 0) + WHOLE.elections * electionUs;
   }
 
   /** Whether the nodes are to be polled after each failure, because their statuses may prove a standstill. */
@@ -142,7 +149,8 @@ export class LastPhase {
         ? [writingTransaction((sinceUs, nowUs) => patience(sinceUs, nowUs) && !mayStillRecover(nowUs))]
         : []),
       ...(settled && catchUp && !catchUp.waited ? [caughtUp(catchUp.rule, statuses)] : []),
-      ...(settled ? [settled] : []),
+      // The first includes the second.
+      ...[settled ?? this.comeback ?? []].flat(),
     ];
   }
 

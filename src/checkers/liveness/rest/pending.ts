@@ -28,6 +28,8 @@ export interface Lack {
    * correct system may behave this way.
    */
   readonly weight: 'invalid' | 'unknown' | 'warning';
+  /** The nodes to blame, if it is not the whole cluster. */
+  readonly nodes?: readonly NodeId[];
 }
 
 /** A condition that a healed cluster must meet. Its state follows from the recorded events alone. */

@@ -112,8 +112,9 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   const { convergence, loneRequests, settled, run } = phase;
   const base = { checker: AT_REST, anomalies: [], facts: { [RESTED_MS]: msFromUs(tookUs) } };
   const violated = (rule: string, said: string, story: readonly string[], more = ''): CheckResult => {
-    const title = `in a healthy cluster without load, ${said}`;
-    const anomalies = [anomalyOf(rule, title, story, phase)];
+    const nodes = convergence.failure?.nodes;
+    const title = nodes ? said : `in a healthy cluster without load, ${said}`;
+    const anomalies = [{ ...anomalyOf(rule, title, story, phase), ...(nodes && { nodes }) }];
     return { ...base, verdict: 'invalid', summary: `After the run, ${title}.${more}`, anomalies };
   };
   const { failure } = convergence;

@@ -6,6 +6,7 @@ import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Health } from '../health.js';
+import type { Comeback } from './absent-nodes.js';
 import type { Members } from './members.js';
 import type { Goal, Lack, Pending } from './pending.js';
 import type { Statuses } from './statuses.js';
@@ -41,6 +42,8 @@ export interface SettledOptions {
   readonly leader: 'none' | 'any' | 'lasting' | 'promised';
   /** How long a leader stayed on average under load. */
   readonly meanLeadUs: Micros;
+  /** Whether the adapter allows a node to stay down after a fault. Default: false. */
+  readonly mayStayDown?: boolean;
 }
 
 /** The goal that, without load and faults, every node answers and belongs to the cluster, and one leader stays. */
@@ -59,10 +62,12 @@ export class Settled implements Goal {
     private readonly members: Members,
     private readonly statuses: Statuses,
     private readonly options: SettledOptions,
+    private readonly comeback?: Comeback,
   ) {}
 
   observe(event: RestEvent): void {
     if (event.kind !== 'statuses') return;
+    this.comeback?.observe(event);
     const { timeUs } = event;
     for (const node of this.options.nodes) {
       const status = this.statuses.of(node);
@@ -95,8 +100,14 @@ export class Settled implements Goal {
     const { polls, health, options } = this;
     if (this.isMet || !polls) return undefined;
     if (this.replaced >= NEEDLESS && options.leader !== 'any') return this.restless(polls.lastUs - polls.firstUs);
-    // The time limit restarts with each new leader.
-    const fromUs = Math.max(polls.firstUs, this.replaced < NEEDLESS ? (this.lead?.sinceUs ?? 0) : 0);
+    const stayedDown = this.comeback?.lack();
+    if (stayedDown) return stayedDown;
+    // The time limit restarts with each new leader, and does not run while a node may still come back.
+    const fromUs = Math.max(
+      polls.firstUs,
+      this.comeback?.absentUs ?? 0,
+      this.replaced < NEEDLESS ? (this.lead?.sinceUs ?? 0) : 0,
+    );
     const limitUs = LIMITS.patience * options.electionUs;
     const isOver = health.usableUs(fromUs, polls.lastUs) >= limitUs || polls.lastUs - fromUs >= 5 * limitUs;
     const missing = isOver ? (this.missing() ?? NO_FOLLOWERS) : undefined;
@@ -117,7 +128,12 @@ export class Settled implements Goal {
   private missing(): Lack | undefined {
     const { nodes, leader: rule, words } = this.options;
     const silent = nodes.filter((node) => !this.answers.has(node));
-    if (silent.length > 0) return { rule: 'silent', weight: 'unknown', said: `${enumerated(silent)} did not answer` };
+    if (silent.length > 0)
+      return {
+        rule: 'silent',
+        weight: this.options.mayStayDown ? 'warning' : 'unknown',
+        said: `${enumerated(silent)} did not answer`,
+      };
     if (rule === 'none' || this.mayFollowTraitor()) return undefined;
     const [leader] = this.leaders();
     if (leader === undefined) {

@@ -101,6 +101,7 @@ export const GROUPS = {
       is: 'a list of fault kinds',
       fields: each(FAULT_KINDS, { schema: z.union([z.string(), anyObject]), is: 'a reason' }),
     }),
+    mayStayDown: value(FLAG),
     leastThroughput: called(AMOUNT),
     mostClients: called(AMOUNT),
     takesAnyJson: value(FLAG),
