@@ -89,7 +89,7 @@ function faultSettings(run: RunContext): FaultSettings {
   return {
     kinds: plannedKinds(plan),
     upgrades: upgradesOf(plan),
-    calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcpWaitsUntilUs),
+    calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcp.untilUs),
     isSettingUp: () => run.loadStartUs === undefined,
     isChangeHopeless: (askedUs) => hooks.ask('isChangeHopeless', askedUs).includes(true),
   };

@@ -117,9 +117,9 @@ export class Availability implements ProgressRule {
         if (event.phase === 'load') this.load.lastOkUs = event.timeUs;
         if (event.phase === 'heal') this.endOutage(event.timeUs);
         if (event.phase === 'recovery') {
-          const { tcpWaitsUntilUs, changedUs } = this.health;
-          if (tcpWaitsUntilUs > (this.phases.get('heal') ?? 0))
-            this.tcpWaitUs = Math.min(tcpWaitsUntilUs, event.timeUs) - changedUs;
+          const { tcp, changedUs } = this.health;
+          if (tcp.untilUs > (this.phases.get('heal') ?? 0))
+            this.tcpWaitUs = Math.min(tcp.untilUs, event.timeUs) - changedUs;
           // Treat operations still in flight as invoked at the start of the recovery. Otherwise a cluster on which all
           // clients hang would count as untested instead of failing.
           for (const invoke of this.outstanding.values()) this.askedUs.set(serviceOf(invoke), event.timeUs);

@@ -162,7 +162,7 @@ export class CatchUp implements ProgressRule {
     const stuck = nodes.flatMap((node) => {
       const sinceUs = Math.max(
         this.health.before.changedUs,
-        this.health.tcpWaitsUntilUs,
+        this.health.tcp.untilUs,
         beganUs,
         this.standings.get(node)?.sinceUs ?? timeUs,
       );

@@ -11,6 +11,7 @@ import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { UNCONDITIONAL } from './rest/unserved.js';
+import { isNeededBy } from './tcp-waits.js';
 
 export const HEALED_MAJORITY = 'healed-majority';
 
@@ -211,7 +212,8 @@ export class HealedMajority implements ProgressRule {
   }
 
   private judge(period: Period, nowUs: Micros): void {
-    period.progressUs = Math.max(period.progressUs, Math.min(nowUs, this.health.tcpWaitsUntilUs));
+    const silentUs = this.health.tcp.untilUsOn((link) => isNeededBy(period.quorum, this.options.cluster.nodes, link));
+    period.progressUs = Math.max(period.progressUs, Math.min(nowUs, silentUs));
     if (period.served.size > 0 && period.served.size === this.services.size && period.laggards.size === 0) {
       this.converged[period.quorum.length < this.options.cluster.nodes.length ? 'majorities' : 'clusters']++;
       this.period = undefined;

@@ -7,6 +7,7 @@ import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf, strikesOnly } from '../../core/ports/faults.js';
+import { TcpWaits } from './tcp-waits.js';
 
 /**
  * Upper bound on how long a healed fault can still have an effect: Linux's longest TCP retransmission timeout
@@ -52,8 +53,8 @@ export class Health {
   readonly slowMachines = new Set<NodeId>();
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
-  /** Until when TCP's backoff keeps a simulated connection silent although its links work. No limit runs before then. */
-  tcpWaitsUntilUs: Micros = 0;
+  /** No limit runs while a connection that it needs is waiting. */
+  readonly tcp = new TcpWaits();
   /** The state just before the latest fault event. */
   before: { readonly changedUs: Micros; readonly wasCalm: boolean; readonly doubt: string | undefined } = {
     changedUs: 0,
@@ -68,7 +69,7 @@ export class Health {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash' && !isOnlyReport(event)) this.crashed.add(event.node);
-    else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcpWaitsUntilUs = event.tcpWaitsUntilUs;
+    else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcp.observe(event);
     else this.timeline.observe(event);
   }
 

@@ -63,7 +63,7 @@ export class Leaderships {
     const { latest, health } = this;
     if (latest && (term < latest.term || (term === latest.term && node === latest.node))) return;
     if (latest === undefined) this.firstUs = timeUs - this.setUpUs;
-    else if (health.changedUs > latest.sinceUs && health.tcpWaitsUntilUs <= health.changedUs)
+    else if (health.changedUs > latest.sinceUs && health.tcp.untilUs <= health.changedUs)
       this.failoversUs.push(timeUs - health.changedUs);
     if (latest && this.isServing(timeUs)) this.calm.changes++;
     this.latest = { node, term, sinceUs: timeUs };

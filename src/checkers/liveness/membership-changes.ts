@@ -166,7 +166,7 @@ export class MembershipChanges implements ProgressRule {
   private overdue(askedUs: Micros, nowUs: Micros): Standstill | undefined {
     const { leadership, limitUs } = this;
     if (this.excuse !== undefined) return undefined;
-    const calmUs = Math.max(askedUs, this.calmUs, this.health.tcpWaitsUntilUs);
+    const calmUs = Math.max(askedUs, this.calmUs, this.health.tcp.untilUs);
     const fromUs = Math.max(calmUs, leadership?.sinceUs ?? nowUs);
     const overUs = fromUs + limitUs + this.snapshotUs(fromUs);
     if (leadership && nowUs > overUs) return { fromUs, overUs, leadership };

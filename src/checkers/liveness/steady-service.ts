@@ -8,6 +8,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
+import type { Link } from '../../core/ports/faults.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 import { serviceOf } from './availability.js';
 import { ElectionTimes } from './election-times.js';
@@ -15,6 +16,7 @@ import type { Health } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { RealMachine } from './real-machine.js';
+import { isNeededBy } from './tcp-waits.js';
 
 export interface SteadyServiceOptions extends Steadiness {
   readonly nodes: readonly NodeId[];
@@ -188,6 +190,7 @@ class SteadyServiceChecker implements ProgressRule {
   /** Since when TCP has been waiting, and for how long it had before. */
   private tcpSinceUs: Micros | undefined;
   private tcpWaitedUs: Micros = 0;
+  private readonly roles = new Map<NodeId, StatusEvent['status']['role']>();
 
   constructor(
     private readonly health: Health,
@@ -342,10 +345,27 @@ class SteadyServiceChecker implements ProgressRule {
     return ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
   }
 
+  private waitsForTcp(nowUs: Micros): boolean {
+    const { health, rule, roles } = this;
+    if (nowUs >= health.tcp.untilUs) return false;
+    const found = healthyQuorum(health, rule);
+    // A node that can still reach the quorum may be its leader.
+    const quorum = found?.isSealed ? found.nodes : rule.nodes;
+    // A system that serves with a cut between two followers needs no connection between them.
+    const sparesFollowers =
+      this.judgesPartialPartitions && !health.promise && found?.nodes.some((node) => roles.get(node) === 'leader');
+    const isSpare = ({ from, to }: Link): boolean =>
+      from !== to && [from, to].every((node) => roles.get(node) === 'follower');
+    return (
+      nowUs <
+      health.tcp.untilUsOn((link) => isNeededBy(quorum, rule.nodes, link) && !(sparesFollowers && isSpare(link)))
+    );
+  }
+
   /** A connection that resumes late is like a late heal: it may cost an election. */
   private observeTcp(nowUs: Micros): void {
     const { tcpSinceUs, judging } = this;
-    if (judging && nowUs < this.health.tcpWaitsUntilUs) {
+    if (judging && this.waitsForTcp(nowUs)) {
       this.tcpSinceUs ??= nowUs;
       this.endPeriod(nowUs);
     } else if (tcpSinceUs !== undefined) {
@@ -518,6 +538,7 @@ class SteadyServiceChecker implements ProgressRule {
 
   private observeStatus(event: StatusEvent): void {
     const { timeUs, node, status } = event;
+    this.roles.set(node, status.role);
     const before = this.leaders.changes;
     this.leaders.observe(event, 'load');
     const { period } = this;

@@ -120,6 +120,7 @@ const SCHEMAS = {
     crash: crash.optional(),
     traitors: z.array(z.string()).optional(),
     tcpWaitsUntilUs: timeUs.optional(),
+    tcpWaits: z.array(z.object({ from: z.string(), to: z.string(), untilUs: timeUs })).optional(),
   }),
   trace: z.looseObject({ kind: z.literal('trace'), timeUs, node: z.string(), name: z.string() }),
 } as const satisfies Record<RunEvent['kind'], z.ZodType>;

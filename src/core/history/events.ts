@@ -212,6 +212,14 @@ export interface NoteEvent {
   readonly traitors?: readonly NodeId[];
   /** Until then, TCP's backoff keeps a simulated connection silent although its links work. It replaces an earlier such time. */
   readonly tcpWaitsUntilUs?: Micros;
+  /** The same for each link that has such a connection. */
+  readonly tcpWaits?: readonly TcpWait[];
+}
+
+export interface TcpWait {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly untilUs: Micros;
 }
 
 /** Whether the event is an invocation or a completion. */

@@ -8,11 +8,13 @@ const POLL_US = 50_000;
 
 /** Records in the history how long TCP keeps connections silent, so that the checks of liveness know. */
 export function recordingTcpWaits(run: RunContext): OnTcpWait {
-  return (tcpWaitsUntilUs, link) => {
+  return (tcpWaits, link) => {
+    const timeUs = run.cluster?.clock.nowUs() ?? 0;
+    const tcpWaitsUntilUs = tcpWaits[0]?.untilUs ?? timeUs;
     const text = link
-      ? `TCP has backed off: a connection from ${link.from} to ${link.to} stays silent until ${showTime(tcpWaitsUntilUs)}`
+      ? `TCP has backed off: a connection from ${link.from} to ${link.to} stays silent until ${showTime(link.untilUs)}`
       : 'no connection waits for TCP any more';
-    run.recorder.record({ kind: 'note', timeUs: run.cluster?.clock.nowUs() ?? 0, text, tcpWaitsUntilUs });
+    run.recorder.record({ kind: 'note', timeUs, text, tcpWaitsUntilUs, tcpWaits });
   };
 }
 
@@ -23,7 +25,7 @@ export function recordingTcpWaits(run: RunContext): OnTcpWait {
 export function untilTcpResumes({ liveness: { health } }: RunContext, clock: Clock): Promise<void> | undefined {
   // Under a loss that is never healed, some connection may always wait.
   const latestUs = clock.nowUs() + RTO_US.most + POLL_US;
-  const waits = (): boolean => clock.nowUs() < Math.min(health.tcpWaitsUntilUs, latestUs);
+  const waits = (): boolean => clock.nowUs() < Math.min(health.tcp.untilUs, latestUs);
   const wait = async (): Promise<void> => {
     while (waits()) await sleep(clock, POLL_US);
   };

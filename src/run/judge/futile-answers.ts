@@ -84,7 +84,11 @@ export class FutileAnswers {
     const repeats = (lag.repeats.get(key) ?? 0) + 1;
     if (repeats > 1 || lag.repeats.size < MOST_CONTENTS) lag.repeats.set(key, repeats);
     const { fromUs, commitIndex, operations } = lag;
-    const forUs = timeUs - Math.max(fromUs, this.liveness.health.tcpWaitsUntilUs);
+    const silentUs = this.liveness.health.tcp.untilUsOn((link) =>
+      [link.from, link.to].some((end) => end === from || end === to),
+    );
+    if (timeUs < silentUs) lag.repeats.clear();
+    const forUs = timeUs - Math.max(fromUs, silentUs);
     const least = Math.max(LEAST.repeats, this.leastPerUs * forUs, LEAST.perOperation * operations);
     const isLoop = forUs >= this.limitUs && repeats >= least;
     return isLoop ? { fromUs, commitIndex, repeats } : undefined;

@@ -108,10 +108,10 @@ export class LivelockWatch {
     const { health } = this.liveness;
     const isTold = this.check && (this.check.verdict === 'invalid' || this.liveness.isExcused);
     if (isTold || health.copied.has(originalOf(from)) || health.copied.has(originalOf(to))) return;
-    // A node may repeat itself on one connection while another is still silent.
-    if (timeUs < health.tcpWaitsUntilUs) return void this.exchanges.clear();
     const futile = this.answers.onSend(timeUs, { from, to }, () => contentOf(message));
     if (futile) this.foundFutile(futile, { from, to }, message, timeUs);
+    // A node may repeat itself on one connection while another is still silent.
+    if (timeUs < health.tcp.untilUs) return void this.exchanges.clear();
     if (futile || !health.isCalm || health.isBetrayed) return;
     const kind = kindOfMessage(message);
     if (timeUs - this.servedUs <= ROUTINE.withinUs) return void this.recentKinds.push(kind);

@@ -224,6 +224,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how long a restarted node may take to come back',
     affects: ({ checks }) => checks.some(({ reason }) => reason === 'node-not-back'),
   },
+  {
+    revision: 14,
+    what: "the record of connections in TCP's backoff, and `TCP_USER_TIMEOUT` with a full window",
+    affects: ({ options, counts }) => options.linuxTcp === true && Object.keys(counts.faults).length > 0,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -39,6 +39,8 @@ export interface Retransmission {
   onClose(): void;
   /** The time until the next keep-alive probe is due, for a socket that sends one after `idleUs`. */
   untilProbeUs(idleUs: Micros): Micros;
+  /** How long its window may stay full before it gives up. Undefined: for ever. */
+  readonly fullWindowUs?: Micros | undefined;
 }
 
 /** Learns of connections that back off. */
@@ -100,6 +102,12 @@ export class LinuxRetransmission implements Retransmission {
 
   untilProbeUs(idleUs: Micros): Micros {
     return this.sender.heardUs + idleUs - this.world.nowUs;
+  }
+
+  /** Since Linux 5.11, the user's timeout counts from the first probe of the window, even if the peer answers. */
+  get fullWindowUs(): Micros | undefined {
+    const { userUs } = this.sender.timeouts;
+    return userUs === undefined ? undefined : 2 * RTO_US.first + userUs;
   }
 
   happen(): void {

@@ -75,6 +75,8 @@ export class Socket implements Stream, Sender {
   private unreadByPeer = 0;
   private readonly retransmission: Retransmission;
   private watchesWindow = false;
+  /** The timer that began when the window last became full. */
+  private fullWindow: { happen(): void } | undefined;
   private lastProbe: 'keep-alive' | 'window-probe' = 'keep-alive';
   /** Segments that overtook an earlier one. */
   private readonly early = new Map<number, Payload>();
@@ -205,6 +207,7 @@ export class Socket implements Stream, Sender {
     this.owner.defer(() => {
       this.send(taken);
       if (!this.watchesWindow) this.watchWindow();
+      this.limitFullWindow();
     });
     return taken.length;
   }
@@ -319,6 +322,20 @@ export class Socket implements Stream, Sender {
       this.watchWindow();
     };
     world.at(world.nowUs + WINDOW_PROBE_US, { happen });
+  }
+
+  private limitFullWindow(): void {
+    const { fullWindowUs } = this.retransmission;
+    const { world } = this.place;
+    this.fullWindow = undefined;
+    if (fullWindowUs === undefined || this.room > 0) return;
+    const timer = {
+      happen: (): void => {
+        if (this.fullWindow === timer && this.room === 0 && this.timeouts.userUs !== undefined) this.timeOut();
+      },
+    };
+    this.fullWindow = timer;
+    world.at(world.nowUs + fullWindowUs, timer);
   }
 
   private receive(segment: Segment): void {

@@ -1,3 +1,5 @@
+import type { TcpWait } from '../../../core/history/events.js';
+import { groupBy } from '../../../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import type { Fault, Link } from '../../../core/ports/faults.js';
 import type { Hit } from '../../../core/ports/probe.js';
@@ -8,8 +10,8 @@ import type { Sender, StallObserver } from './retransmission.js';
 /** The time for a retransmission to be acknowledged. A connection counts as waiting only after that. */
 const ROUND_TRIP_US = 50_000;
 
-/** Gets the time until which a connection stays silent although its links work. `link` is absent once none waits. */
-export type OnTcpWait = (untilUs: Micros, link?: Link) => void;
+/** Gets the links on which a connection stays silent although they work, the longest wait first, and the one to tell of. */
+export type OnTcpWait = (waits: readonly TcpWait[], news?: TcpWait) => void;
 
 interface BreakingCut {
   readonly links: readonly Link[];
@@ -22,7 +24,7 @@ interface BreakingCut {
 export class Stalls {
   private readonly waiting = new Map<Sender, { readonly dueUs: Micros; readonly link: Link }>();
   private readonly cuts: BreakingCut[] = [];
-  private toldUs: Micros = 0;
+  private told: readonly TcpWait[] = [];
   private isReviewDue = false;
 
   constructor(
@@ -85,11 +87,16 @@ export class Stalls {
 
   private review(): void {
     const { nowUs } = this.world;
-    let last: { readonly dueUs: Micros; readonly link: Link } | undefined;
-    for (const [sender, wait] of this.waiting) if (wait.dueUs > (last?.dueUs ?? 0) && sender.isAwaited) last = wait;
-    const untilUs = last ? last.dueUs + ROUND_TRIP_US : nowUs;
-    if (untilUs === Math.max(this.toldUs, nowUs)) return;
-    this.toldUs = untilUs;
-    this.onWait(untilUs, last?.link);
+    const all = [...this.waiting]
+      .filter(([sender]) => sender.isAwaited)
+      .map(([, { dueUs, link }]) => ({ ...link, untilUs: dueUs + ROUND_TRIP_US }))
+      .sort((left, right) => right.untilUs - left.untilUs);
+    const waits = [...groupBy(all, ({ from, to }) => `${from} ${to}`).values()].flatMap(([longest]) => longest ?? []);
+    const isTold = ({ from, to, untilUs }: TcpWait): boolean =>
+      this.told.some((each) => each.from === from && each.to === to && each.untilUs >= untilUs);
+    const news = waits.find((each) => !isTold(each));
+    if (!news && (waits[0]?.untilUs ?? nowUs) === Math.max(this.told[0]?.untilUs ?? 0, nowUs)) return;
+    this.told = waits;
+    this.onWait(waits, news ?? waits[0]);
   }
 }

@@ -292,3 +292,29 @@ it('in a lean run, an outage counts only if a dozen operations went unserved in 
   };
   expect([await verdictWith(3), await verdictWith(12)]).toEqual(['valid', 'invalid']);
 });
+
+it.each<[string, string, string, boolean]>([
+  ['n4', 'n5', 'invalid', false],
+  ['n2', 'n3', 'valid', false],
+  ['n2', 'n3', 'invalid', true],
+  ['n1', 'n2', 'valid', true],
+  ['clients', 'n5', 'valid', true],
+])(
+  'an outage while TCP waits from %s to %s is %s, with partialPartitions %s',
+  async (from, to, verdict, partialPartitions) => {
+    const untilUs = 20e6;
+    const result = await judgeWith(
+      { nodes: [...NODES, 'n4', 'n5'], quorum: 3, partialPartitions },
+      ...RUN,
+      ...['n2', 'n3'].map(
+        (node): RunEvent => ({ kind: 'status', timeUs: 0, node, status: { up: true, role: 'follower' } }),
+      ),
+      fault(900, 1000, 'inject', { kind: 'pause', nodes: ['n4', 'n5'] }),
+      { kind: 'note', timeUs: 2e6, text: '', tcpWaitsUntilUs: untilUs, tcpWaits: [{ from, to, untilUs }] },
+      ...served(0, 3000),
+      ...done(3000, 19_000, 1, 'write'),
+      ...served(19_100, 30_000),
+    );
+    expect(result.verdict).toBe(verdict);
+  },
+);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { buildFolder, compileC, lacksSupervisor } from '../../../support/native.js';
+import { loadGuest } from '../../../../src/guests/load.js';
+import { buildFolder, compileC, lacksSupervisor, outcomeOf } from '../../../support/native.js';
 import { type StallTimes, simulatedStalls } from '../../../support/tcp-stalls.js';
 import { inTurn } from '../../../support/turns.js';
 
@@ -29,6 +30,11 @@ const REAL: readonly [number, StallTimes][] = [
 
 describe.skipIf(await lacksSupervisor())("a Linux program's connections", () => {
   const folder = buildFolder();
+
+  it('time out as on Linux once their window has stayed full for TCP_USER_TIMEOUT', async () => {
+    const program = await loadGuest({ file: await compileC('full-window.c', folder), args: [] });
+    expect((await outcomeOf(program, 1)).log).toContain('timed out after 8 s');
+  });
 
   inTurn(it).each(REAL)('break and recover as on Linux, in a cut of %i s', async (cutS, real) => {
     const simulated = await simulatedStalls(await compileC('stalls.c', folder), cutS);
