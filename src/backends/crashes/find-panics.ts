@@ -45,6 +45,7 @@ const LINES_SHOWN = 16;
 /** A report may print all registers before its stack, or several exceptions that wrap each other. */
 const REPORT_LINES = 200;
 const GOROUTINE = /^(goroutine \d+ (gp=\S+ )?.*\[.+\]:|runtime stack:)$/;
+const GIN_FRAME = /^\S+\.go:\d+ \(0x[\da-f]+\)$/;
 const PYTHON_THREAD = /^Exception (in thread [^"].*:$|occurred during processing of request from )/;
 const TRACEBACK = /^Traceback \(most recent call last\):$/;
 const PYTHON_FRAME = /^ {2}File "/;
@@ -62,6 +63,9 @@ const PATTERNS: readonly Pattern[] = [
   { begins: /^fatal error: /, follows: GOROUTINE },
   { begins: /^(SIGSEGV|SIGBUS|SIGFPE|SIGILL|SIGABRT|SIGTRAP): /, follows: /^PC=0x/ },
   { begins: /^(\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(\.\d+)? )?http2?: panic serving /, follows: GOROUTINE, kind: 'thread' },
+  // The middlewares of Gin and chi, which print stacks in forms of their own.
+  { begins: /^[\d/: ]*\[Recovery\] .* panic recovered:$/, follows: GIN_FRAME, kind: 'recovered' },
+  { begins: /^ panic: /, follows: /^ -> /, kind: 'recovered' },
   // Rust: std/src/panicking.rs and rt.rs.
   { begins: /^thread '[^']*' (\(\d+\) )?panicked at .+:\d+:\d+:$/, why: /./, kind: 'thread' },
   { begins: /^thread '[^']*' panicked at '/, kind: 'thread' },
@@ -116,16 +120,13 @@ const SAME_WITHIN = 3;
 /** How programs in Go say that they have caught a panic, if they print no stack. */
 const RECOVERED =
   /^(?![\w.-]+: )[^"{]*?(\b([Rr]ecovered (from )?(a )?panic|[Pp]anic recovered): +[A-Za-z]|\b([Pp]anic|[Rr]ecovered)\b[^"]{0,80}\bruntime error: )/;
-/** The frame of `panic` as Gin prints it. */
-const GIN_PANIC_FRAME = /^\S*runtime\/panic\.go:\d+ \(0x/;
-const IN_GO_STACK = /^\s|^goroutine \d|^[\w./~%-]+\.\S+(\(.*\))?$|^panic\(|^\S+\.go:\d+ \(0x|^\W*stack\w*\W*$/i;
+const IN_GO_STACK = /^\s|^goroutine \d|^[\w./~%-]+\.\S+(\(.*\))?$|^panic\(|^\W*stack\w*\W*$/i;
 
 const FIRST_LINES = new RegExp(
   [
     ...PATTERNS.map(({ begins }) => begins),
     SANITIZER_HEADING,
     GO_PANIC_FRAME,
-    GIN_PANIC_FRAME,
     NODE_VERSION,
     ...LAST_MESSAGES,
     JSON_LEVEL,
@@ -144,7 +145,7 @@ function saysRecovered(line: string): boolean {
 }
 
 function isPanicFrame(line: string): boolean {
-  return GO_PANIC_FRAME.test(line) || GIN_PANIC_FRAME.test(line);
+  return GO_PANIC_FRAME.test(line);
 }
 
 /** Whether a logger has given the line the level "fatal" or "panic". */
@@ -323,14 +324,17 @@ function recoveredAt(lines: readonly string[], line: number): Panic {
 }
 
 /** Undefined if the log ends inside a thread's traceback: a kill has cut it off, and it may tell of a lost connection. */
-function reasonOf(lines: readonly string[], line: number, { why, isHeading }: Pattern): string | undefined {
+function reasonOf(lines: readonly string[], line: number, { why, isHeading, follows }: Pattern): string | undefined {
   const first = lines[line] ?? '';
   if (PYTHON_THREAD.test(first)) {
     const rest = lines.slice(line + 1, line + REPORT_LINES);
     return rest[endOfTraceback(rest)] ?? (line + REPORT_LINES < lines.length ? first : undefined);
   }
+  // Gin may print the request between its heading and the panic's value.
+  if (follows === GIN_FRAME)
+    return `panic: ${lines[lines.findIndex((text, at) => at > line && follows.test(text)) - 1]}`;
   const second = why && lines.slice(line + 1, line + 1 + WHY_WITHIN).find((next) => why.test(next));
-  if (second === undefined) return first;
+  if (second === undefined) return first.trimStart();
   const reason = second.replace(/^#? +/, '');
   return isHeading ? reason : `${first.replace(/:$/, '')}: ${reason}`;
 }

@@ -20,6 +20,10 @@ const RUST_LOCATION = /^\S+\.rs:\d+(:\d+)?$/;
 const UNCAUGHT = /\b(?:ERROR|FATAL|SEVERE|error)\b.*\bUncaught exception in thread:? ['"[]?([^'"\]:]+)/;
 const JAVA_EXCEPTION = /^[\w$]+\.[\w$.]+(: |$)/;
 
+/** The later lines of a report. Other lines between them keep their levels and fields. */
+const IN_REPORT =
+  /^(\s|goroutine \d|created by |Traceback |Caused by: |(previous )?(read|write) (at|of) |SUMMARY: |={18}|\S+\(.*\)$|[\w.]+(Error|Exception)\b)/i;
+
 /** A report whose every line has the prefix is at most this long. */
 const REPORT_LINES = 200;
 
@@ -35,13 +39,11 @@ export function unwrapPanics<Line extends { readonly text: string }>(lines: read
     const next = inner?.[1] ?? (strip ?? String)(lines[at + 1]?.text ?? '');
     // Programs also use these words for an exception that they handle, but then print no stack.
     if (inner && (!inner[0]?.startsWith('Exception in') || /^(\s+at |Traceback )/.test(next))) {
-      open =
-        strip && /^(\s|goroutine \d|Traceback |(read|write) )/i.test(next)
-          ? { until: at + REPORT_LINES, strip }
-          : undefined;
+      open = strip && { until: at + REPORT_LINES, strip };
       return inner.map((each) => ({ ...line, text: each }));
     }
-    return open && at < open.until && !isLastMessage(text) ? { ...line, text: open.strip(text) } : line;
+    const stripped = open && at < open.until && !isLastMessage(text) ? open.strip(text) : '';
+    return IN_REPORT.test(stripped) ? { ...line, text: stripped } : line;
   });
 }
 
@@ -71,7 +73,7 @@ function partsOf(text: string): string[] {
   const location = [...field(/^(panic\.)?location$/), `${file}:${line}`].find((each) => RUST_LOCATION.test(each));
   const isHook = /\bpanic(ked| occurred)\b/i.test(message) || field(/^panic\./).length > 0;
   if (location && isHook && !message.includes('panicked at '))
-    return [`panicked at ${location}: ${said[0] ?? message}`];
+    return [`panicked at ${location}: ${said[0] ?? message}`.replace(/\n.*/s, '')];
   const stacks = field(/stack|trace$|^exception$/i);
   if (!isJson && stacks.length === 0 && field(/^(msg|message)$/).length === 0 && !text.includes('\\n')) return [text];
   const thread = UNCAUGHT.exec(`${readLogLine(text).level} ${message}`)?.[1];
@@ -108,14 +110,14 @@ function withoutPrefix(text: string): string[] {
   } = /^(?<thread>thread '.*?)?panicked at (?:'(?<before>.*)'[:,] )?(?<where>\S+\.rs:\d+)(?<column>:\d+)?:? ?(?<after>.*)$/.exec(
     rest,
   )?.groups ?? {};
-  if (!where || mayBePanic(text)) return [rest];
+  if (!where || (mayBePanic(text) && column !== ':0')) return [rest];
   return [`${thread}panicked at ${where}${column}:`, before ?? after ?? ''].filter(Boolean);
 }
 
 /** Takes the same wrapping off a later line, whose time differs. */
-function stripperOf(text: string, inner: string): ((later: string) => string) | undefined {
+function stripperOf(text: string, inner: string): (later: string) => string {
   if (text.startsWith('{')) return (later) => (later.startsWith('{') ? readLogLine(later).message : later);
-  if (!text.endsWith(inner)) return undefined;
+  if (!text.endsWith(inner)) return (later) => (/\b(msg|message)=/.test(later) ? readPairs(later).message : later);
   const literal = text.slice(0, -inner.length).replace(/[^\w\s]/g, '\\$&');
   const prefix = new RegExp(`^${literal.replace(/\d+/g, '\\d+')}`);
   return (later) => later.replace(prefix, '');

@@ -26,10 +26,16 @@ export function sourceKeyOf({ source }: Frame): string {
   return source ? `${source.file}:${source.line}` : '';
 }
 
-/** Before 1.73, Rust names the file after the message, which has three lines for `assert_eq!`. */
+/** Before 1.73, and with the crate log-panics, Rust names the file after the message, which has three lines for `assert_eq!`. */
 function withWholeHeading(log: readonly string[]): readonly string[] {
-  const end = /^thread '.* panicked at '/.test(log[0] ?? '')
-    ? log.findIndex((line) => /', \S+:\d+:\d+$/.test(line))
-    : 0;
-  return end > 0 ? [log.slice(0, end + 1).join(' '), ...log.slice(1)] : log;
+  const end = /^thread '.* panicked at '/.test(log[0] ?? '') ? log.findIndex((line) => /'[,:] \S+:\d+$/.test(line)) : 0;
+  return end > 0
+    ? [
+        log
+          .slice(0, end + 1)
+          .join(' ')
+          .replace(/': (\S+\.rs:\d+)$/, "', $1:0"),
+        ...log.slice(1),
+      ]
+    : log;
 }

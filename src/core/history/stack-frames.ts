@@ -70,11 +70,18 @@ const FORMS: readonly Form[] = [
     isForeign: (_, path) => GO_LIBRARY.test(path),
     source: /\n\s+(.+\.go):(\d+)/,
   },
-  // zap prints the functions of Go without their arguments.
+  // Gin begins a frame with its file.
   {
-    line: /^(?<file>(?:[\w.~%-]+\/)*(?<name>[\w%-]+\.(?:\(\*\w+\)\.)?[\w.]+))$/,
+    line: /^(?<file>(?:\S*\/)?(?<name>[^/\s]+\.go)):\d+ \(0x[\da-f]+\)$/,
+    isForeign: (_, file) => GO_LIBRARY.test(file.replace(/.*\/(go[^/]*|toolchain@[^/]*)\/src\//, '')),
+    source: /^(\S+):(\d+)/,
+    needsSource: true,
+  },
+  // zap and chi print the functions of Go without their arguments.
+  {
+    line: /^(?: -> )?(?<file>(?:[\w.~%-]+\/)*(?<name>[\w%-]+\.(?:\(\*\w+\)\.)?[\w.]+))$/,
     isForeign: (_, path) => GO_LIBRARY.test(path),
-    source: /\n\s+(.+\.go):(\d+)/,
+    source: /\n(?: ->)?\s+(.+\.go):(\d+)/,
     needsSource: true,
   },
   {

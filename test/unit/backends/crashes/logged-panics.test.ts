@@ -30,6 +30,10 @@ const OVERFLOW =
 it.each([
   `kv: 12:00:01 server.go:3: ${HANDLER}`,
   HANDLER.replace(/^/gm, '2026-01-02 12:00:01 [ERROR] '),
+  HANDLER.replace(/.+/g, (line) => `level=info msg=${json(line)}`),
+  HANDLER.replace(/.+/g, (msg) => json({ level: 'info', msg })),
+  `12:00:01\tERROR\trecovered\t{"panic": "no key"}\n${OF_ZAP}`,
+  ' panic: no key\n \n -> main.get\n ->   /a.go:9',
   `time=2026-01-02T12:00:01Z level=INFO msg=${json(HANDLER)}`,
   json({ level: 'error', msg: 'recovered from panic', panic: 'no key', stack: STACK }),
   json({ level: 'error', msg: 'handler panicked', error: 'no key', stacktrace: OF_ZAP }),
@@ -73,6 +77,23 @@ it.each([
   '==7==WARNING: AddressSanitizer failed to allocate 0x10 bytes',
 ])('nothing is found in %j', (text) => {
   expect(findingsIn(text)).toEqual([]);
+});
+
+it.each([
+  [
+    'a.go: no key',
+    '2026/01/02 12:00:01 [Recovery] 2026/01/02 - 12:00:01 panic recovered:\nGET / HTTP/1.1\nno key\n/a.go:9 (0x1)\n\tget: x',
+  ],
+  [
+    'log.rs:4: left == right',
+    "ERROR panic: thread 'raft' panicked at 'assertion `left == right` failed\n  left: 2\n right: 0': src/log.rs:4",
+  ],
+  [
+    'log.rs:4: left == right',
+    'ERROR A panic occurred panic.payload="assertion `left == right` failed\\n  left: 2" panic.location="src/log.rs:4:5"',
+  ],
+])('a panic at %s is found in %j', (place, text) => {
+  expect(findingsIn(text)).toEqual([place]);
 });
 
 it('a panic over a full disk is excused although the program logs it and raises it again', () => {
