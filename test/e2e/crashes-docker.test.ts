@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
+import type { ContainerNode } from '../../src/core/contracts/system.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
@@ -81,6 +82,22 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     await new Promise((resolve) => setTimeout(resolve, 4000));
     await cluster[Symbol.asyncDispose]();
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'exit', exitCode: 3 }]);
+  });
+
+  inTurn(it)("is reported if one of the adapter's log files has a sanitizer's report", async () => {
+    const reason = 'log.c:7:9: runtime error: division by zero';
+    const usual = fragileServer.node as ContainerNode;
+    const files = { '/tmp/logs/server.log': `ready\n${reason}\n` };
+    const node: ContainerNode = { ...usual, command: (context) => ({ ...usual.command(context), files }) };
+    const { cluster, crashes } = await start(
+      { failure: 'exit', after: '1h' },
+      { ...fragileServer, node, logFiles: ['/tmp/logs/*.log'] },
+    );
+    await cluster[Symbol.asyncDispose]();
+    expect(crashes).toMatchObject([
+      { node: 'n1', reason },
+      { node: 'n2', reason },
+    ]);
   });
 
   inTurn(it)('is reported if it panics when it is asked to stop', async () => {

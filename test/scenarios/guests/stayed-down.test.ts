@@ -55,7 +55,10 @@ it.each(['closed', 'deaf'])(
   'a node that stays %s after its restart is a violation, also when checked again',
   async (manner) => {
     const { record, checkAgain } = await runLate(`99999 ${manner}`);
-    expect([record, await checkAgain()].map(firstFailureOf)).toEqual([STAYED_DOWN, STAYED_DOWN]);
+    expect([record, await checkAgain()].map(({ checks }) => firstFailureOf({ checks: [...checks] }))).toEqual([
+      STAYED_DOWN,
+      STAYED_DOWN,
+    ]);
     expect(record.checks.flatMap(({ anomalies }) => anomalies)).toMatchObject([{ nodes: ['n3'] }]);
   },
 );
