@@ -1,59 +1,95 @@
 import { fork } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
+import { parseArgs } from 'node:util';
+import { context } from 'esbuild';
+import { hash32 } from '../src/core/kernel/hash.js';
+import { builtInFiles, PLUGIN_KINDS } from '../src/run/catalogue/plugin-files.js';
 import { type Mutant, mutated, mutationsOf, probed } from './mutations.js';
 import type { Report } from './plain-vitest.js';
 import { processorTime } from './processor-time.js';
 
 /**
- * Usage: `mutate.ts TESTS FILE[:LINE-LINE]…`
+ * Usage: `mutate.ts TESTS SOURCE[:LINE-LINE]… [--draw NUMBER] [--seed NUMBER]`
  *
- * Makes one change after another in each file, and prints the changes that no test notices. TESTS are test files or
+ * Makes one change after another in each file or folder, and prints the changes that no test notices. TESTS are test files or
  * folders with test files, separated by commas. The files themselves are not modified: the changes are made in a bundle
- * of the tests.
+ * of the tests. `--draw` takes only so many of the changes, by lot.
  */
-const [folder, ...targets] = process.argv.slice(2);
-if (folder === undefined || targets.length === 0) throw new Error('usage: mutate.ts TESTS FILE…');
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { draw: { type: 'string' }, seed: { type: 'string', default: '1' } },
+});
+const [folder, ...targets] = positionals;
+if (folder === undefined || targets.length === 0) throw new Error('usage: mutate.ts TESTS SOURCE…');
 // The folder is inside the repository, so that bundles find their packages.
 mkdirSync('results', { recursive: true });
 const scratch = mkdtempSync(resolve('results', 'mutants-'));
 const shim = resolve(import.meta.dirname, 'plain-vitest.ts');
 const testFiles = folder
   .split(',')
-  .flatMap((tests) => (tests.endsWith('.ts') ? [tests] : readdirSync(tests).map((file) => join(tests, file))))
+  .flatMap(filesOf)
   .filter((file) => file.endsWith('.test.ts'));
 
 /** Processor time that a test may take with a mutant, in milliseconds, given its normal time. */
 const patience = (ms: number) => 4 * ms + 1000;
 
-async function bundled(target: string, text: string): Promise<string> {
-  const path = resolve(target);
-  const imports = testFiles.map((file) => `import ${JSON.stringify(resolve(file))};`);
-  const result = await build({
-    stdin: { contents: `${imports.join('\n')}\nimport { run } from 'vitest';\nvoid run();`, resolveDir: '.' },
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    packages: 'external',
-    logLevel: 'silent',
-    write: false,
-    plugins: [
-      {
-        name: 'mutant',
-        setup({ onResolve, onLoad }) {
-          onResolve({ filter: /^vitest$/ }, () => ({ path: shim }));
-          onLoad({ filter: /\.ts$/ }, (file) => {
-            const contents = file.path === path ? text : readFileSync(file.path, 'utf8');
-            const place = JSON.stringify(pathToFileURL(file.path).href);
-            return { contents: contents.replaceAll('import.meta.url', place), loader: 'ts' };
-          });
-        },
+function filesOf(path: string): string[] {
+  return /\.ts(:|$)/.test(path)
+    ? [path]
+    : readdirSync(path).flatMap((file) => (file.endsWith('.ts') ? join(path, file) : []));
+}
+
+/** The texts that the next bundle has in place of these files. */
+let changedFiles = new Map<string, string>();
+
+const imports = [shim, 'test/support/seed-properties.ts', ...testFiles].map(
+  (file) => `import ${JSON.stringify(resolve(file))};`,
+);
+/** Assay loads these by their paths. They must share the bundle's modules. */
+const plugins = PLUGIN_KINDS.flatMap((kind) => [...builtInFiles(kind).values()]).map(
+  (file) => `${JSON.stringify(pathToFileURL(file).href)}: () => import(${JSON.stringify(file)})`,
+);
+const importPlugin = `return ({ ${plugins.join(', ')} })[url]?.() ?? import(url)`;
+
+const bundler = await context({
+  stdin: { contents: `${imports.join('\n')}\nimport { run } from 'vitest';\nvoid run();`, resolveDir: '.' },
+  bundle: true,
+  platform: 'node',
+  format: 'esm',
+  target: 'node20',
+  packages: 'external',
+  alias: {
+    assay: './src/index.ts',
+    'assay/linearizability-checker': './src/checkers/standalone.ts',
+    'assay/plugin': './src/systems/plugin/index.ts',
+    'assay/systems': './src/systems/index.ts',
+    'assay/spec': './src/conformance/spec/index.ts',
+  },
+  logLevel: 'silent',
+  write: false,
+  plugins: [
+    {
+      name: 'mutant',
+      setup({ onResolve, onLoad }) {
+        onResolve({ filter: /^vitest$/ }, ({ importer }) => (importer === shim ? undefined : { path: shim }));
+        onLoad({ filter: /\.ts$/ }, ({ path }) => {
+          const text = changedFiles.get(path) ?? readFileSync(path, 'utf8');
+          const meta = JSON.stringify({ url: pathToFileURL(path).href, dirname: dirname(path) });
+          const contents = text
+            .replace(/import\.meta(?=\.(url|dirname))/g, 'ownMeta')
+            .replace('return import(url)', importPlugin);
+          return { contents: contents === text ? text : `const ownMeta = ${meta};${contents}`, loader: 'ts' };
+        });
       },
-    ],
-  });
-  return result.outputFiles[0]?.text ?? '';
+    },
+  ],
+});
+
+async function bundled(files: readonly { readonly path: string; readonly text: string }[]): Promise<string> {
+  changedFiles = new Map(files.map(({ path, text }) => [resolve(path), text]));
+  return (await bundler.rebuild()).outputFiles[0]?.text ?? '';
 }
 
 interface Run {
@@ -73,7 +109,8 @@ async function runTests(code: string, tests: readonly string[], limit: (test: st
     // Runs in a process instead of a thread, because some mutants fill arrays until V8 ends the whole process.
     const child = fork(file, [...tests], {
       execArgv: ['--max-old-space-size=1500'],
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+      env: { ...process.env, TMPDIR: scratch, NO_COLOR: '1' },
+      stdio: ['ignore', 'ignore', tests.length === 0 ? 'inherit' : 'ignore', 'ipc'],
     });
     let running: string | undefined;
     let timer: NodeJS.Timeout | undefined;
@@ -95,7 +132,7 @@ async function runTests(code: string, tests: readonly string[], limit: (test: st
       };
       timer = setTimeout(look, ms);
     };
-    wait(10_000);
+    wait(30_000);
     child.on('message', (message) => {
       const report = message as Report;
       reports.push(report);
@@ -108,12 +145,27 @@ async function runTests(code: string, tests: readonly string[], limit: (test: st
   });
 }
 
-async function judge(target: string): Promise<void> {
+function sourceOf(target: string) {
   const [path = '', lines] = target.split(':');
   const [from = 1, to = Number.POSITIVE_INFINITY] = lines?.split('-').map(Number) ?? [];
   const text = readFileSync(path, 'utf8');
   const mutations = mutationsOf(path, text);
-  const code = await bundled(path, probed(text, mutations));
+  const mutants = mutations.mutants
+    .filter(({ line }) => line >= from && line <= to)
+    .map((each) => ({ ...each, path, text }));
+  return { mutants, probed: { path, text: probed(path, text, mutations) } };
+}
+
+/** Those that `--draw` asks for, in their order. */
+function drawn<Item>(all: readonly Item[]): Item[] {
+  const lots = all.map((item, index) => ({ item, lot: hash32(`mutant ${index}`, Number(values.seed)) }));
+  const winners = lots.toSorted((left, right) => left.lot - right.lot).slice(0, Number(values.draw ?? all.length));
+  return lots.filter((each) => winners.includes(each)).map(({ item }) => item);
+}
+
+async function judge(): Promise<void> {
+  const sources = targets.flatMap(filesOf).map(sourceOf);
+  const code = await bundled(sources.map((source) => source.probed));
   const list = await runTests(code, [], () => 0);
   const [listed] = list.reports;
   if (listed?.kind !== 'listed') throw new Error(`the tests cannot be listed: ${list.killed}`);
@@ -124,19 +176,21 @@ async function judge(target: string): Promise<void> {
   const kills = new Map<string, number>();
   const cost = (test: string) => (20 + (time.get(test) ?? 0)) / (1 + (kills.get(test) ?? 0));
 
-  const mutants = mutations.mutants.filter(({ line }) => line >= from && line <= to);
+  const all = sources.flatMap((source) => source.mutants);
+  const mutants = drawn(all);
   const survivors: Mutant[] = [];
   const start = performance.now();
   let late = 0;
   let broken = 0;
   for (const [index, mutant] of mutants.entries()) {
+    const { path, text } = mutant;
     const tests = passed.flatMap(({ test, entered }) =>
-      mutant.block === 0 || entered.includes(mutant.block) ? [test] : [],
+      mutant.block === 0 || entered.includes(`${path} ${mutant.block}`) ? [test] : [],
     );
     tests.sort((left, right) => cost(left) - cost(right));
     let run: Run = { reports: [] };
     if (tests.length > 0) {
-      const changed = await bundled(path, mutated(text, mutant)).catch((error: Error) => error);
+      const changed = await bundled([{ path, text: mutated(text, mutant) }]).catch((error: Error) => error);
       run =
         changed instanceof Error
           ? { reports: [], killed: 'does not compile' }
@@ -153,12 +207,13 @@ async function judge(target: string): Promise<void> {
   const seconds = Math.round((performance.now() - start) / 1000);
   const killed = mutants.length - survivors.length;
   console.log(
-    `= ${target}: ${mutants.length} mutants, ${killed} killed (${late} by time, ${broken} do not compile), ${survivors.length} survive, ${seconds} s`,
+    `= ${mutants.length} of ${all.length} mutants, ${killed} killed (${late} by time, ${broken} do not compile), ${survivors.length} survive, ${seconds} s`,
   );
 }
 
 try {
-  for (const target of targets) await judge(target);
+  await judge();
 } finally {
+  await bundler.dispose();
   rmSync(scratch, { recursive: true, force: true });
 }

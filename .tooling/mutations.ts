@@ -147,12 +147,12 @@ export function mutated(text: string, { start, end, replacement }: Mutant): stri
   return text.slice(0, start) + replacement + text.slice(end);
 }
 
-/** Adds a call to the beginning of every block of the text. The call records that the block was entered. */
-export function probed(text: string, { blocks }: Mutations): string {
+/** Adds a call to the beginning of every block of the text. The call records `PATH BLOCK` as entered. */
+export function probed(path: string, text: string, { blocks }: Mutations): string {
   let out = text;
   for (let block = blocks.length - 1; block > 0; block--) {
     const at = blocks[block] as number;
-    out = `${out.slice(0, at)} (globalThis as never as { entered: Set<number> }).entered.add(${block}); ${out.slice(at)}`;
+    out = `${out.slice(0, at)} (globalThis as never as { entered: Set<string> }).entered.add(${JSON.stringify(`${path} ${block}`)}); ${out.slice(at)}`;
   }
   return out;
 }

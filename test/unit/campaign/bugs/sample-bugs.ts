@@ -1,5 +1,5 @@
 import type { BugFolder } from '../../../../src/results/store/bug-folder.js';
-import type { Bug, BugSchedule } from '../../../../src/results/store/bugs.js';
+import type { Bug, BugSchedule, BugsState } from '../../../../src/results/store/bugs.js';
 import type { ScheduledRun } from '../../../../src/results/store/schedule-file.js';
 
 export const RUN: ScheduledRun = {
@@ -52,4 +52,18 @@ export function bug(name: string, schedules: BugSchedule[], more: Partial<Bug> =
 export function folderOf(path: string, bugs: Bug[]): BugFolder {
   const schedules = new Map(bugs.flatMap((each) => each.schedules.map(({ file }) => [file, RUN] as const)));
   return { path, bugs, schedules, history: { system: 'raft', systemOptions: {}, nights: [] } };
+}
+
+export function stateWith(more: Partial<BugsState>): BugsState {
+  return {
+    folder: 'bugs',
+    at: 'now',
+    replays: [],
+    occurrences: [],
+    news: [],
+    unexplained: [],
+    nights: [],
+    verdict: 'valid',
+    ...more,
+  };
 }
