@@ -20,8 +20,8 @@ class Project {
     return new Project(temporaryFolder(), this.folder);
   }
 
-  async build(macros: readonly string[], file = 'store'): Promise<void> {
-    const args = ['-g', '-pthread', '-Wall', '-Werror', ...macros.map((macro) => `-D${macro}`), 'store.c'];
+  async build(macros: readonly string[], file = 'store', flags: readonly string[] = []): Promise<void> {
+    const args = ['-g', '-pthread', '-Wall', '-Werror', ...flags, ...macros.map((macro) => `-D${macro}`), 'store.c'];
     rmSync(this.path(file), { force: true });
     await compileTo(this.path(file), { compiler: 'cc', args, folder: 'native/fixes' });
   }
@@ -157,4 +157,14 @@ describe.skipIf(isSkipped)('a race between two locks', () => {
     expect(await project.assay(`replay ${project.schedule}`)).toMatch(/^1: .*takes lock 2 in `exchange`/);
     expect(await project.assay(`prove-fix ${project.schedule} --seed 1 --jobs 1`)).toMatch(/^1: .* is still there/);
   });
+});
+
+it.skipIf(isSkipped)("a sanitizer's report is fixed only by a build that still has the sanitizer", async () => {
+  const project = new Project(temporaryFolder());
+  await project.build(['SHIFTS'], 'store', ['-fsanitize=undefined']);
+  expect(await project.assay(`hunt store ${NIGHT} --nemesis none --runs 1`)).toMatch(/^1: Bugs: 1 new/);
+  await project.build(['SHIFTS']);
+  expect(await project.assay('replay bugs')).toMatch(/^2: .*this build lacks UndefinedBehaviorSanitizer/);
+  await project.build([], 'store', ['-fsanitize=undefined']);
+  expect(await project.assay('replay bugs')).toMatch(/^0: Bugs: 1 fixed/);
 });

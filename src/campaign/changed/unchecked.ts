@@ -8,7 +8,7 @@ import { type Failure, isFindingOf, sameName } from '../../results/verdict/failu
 import { REASONS } from '../../results/verdict/reasons.js';
 
 /** The adapter has withdrawn a promise, and the system does what it did before. */
-const WAIVED: readonly MarkReason[] = ['no-promise', 'lossy-design'];
+const WAIVED: readonly MarkReason[] = ['no-promise', 'lossy-design', 'harmless-line'];
 
 /** A correct program need not reach these. */
 const MAY_BE_UNREACHED: readonly AssertionType[] = ['Unreachable', 'AlwaysOrUnreachable'];
@@ -18,7 +18,7 @@ const MAY_BE_UNREACHED: readonly AssertionType[] = ['Unreachable', 'AlwaysOrUnre
  * stop.
  */
 export function whyUnchecked(
-  { checks, assertions = [] }: Pick<RunRecord, 'checks' | 'assertions'>,
+  { checks, assertions = [], configuration }: Pick<RunRecord, 'checks' | 'assertions' | 'configuration'>,
   failure: Failure,
   failedOn: Setup | undefined,
 ): string | undefined {
@@ -26,6 +26,8 @@ export function whyUnchecked(
     return wasEvaluated(assertions, failure, failedOn?.assertion)
       ? undefined
       : `the assertion ${failure.place === undefined ? '' : `"${failure.place}" `}was never evaluated`;
+  const lost = failedOn?.configuration?.sanitizers?.find((each) => !configuration?.sanitizers?.includes(each));
+  if (lost && sameName(failure.rule, 'sanitizer-report')) return `this build lacks ${lost}`;
   const own = checks.find(({ checker }) => sameName(checker, failure.checker));
   // A run lists this check only if it has found something.
   if (!own) return sameName(failure.checker, LIVELOCK) ? undefined : `the check ${failure.checker} did not run`;

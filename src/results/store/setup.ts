@@ -7,6 +7,8 @@ export const configurationSchema = z.object({
   commandLine: z.array(z.string()),
   /** A hash of all nodes' arguments, variables and files. */
   hash: z.string(),
+  /** Those that the program's executable is built with. Absent if it has none, or is in an image. */
+  sanitizers: z.array(z.string()).optional(),
 });
 
 /** What a run tested, and with which version of Assay. A field is absent if it is not known. */

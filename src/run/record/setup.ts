@@ -1,4 +1,7 @@
 // Records what a run tested, so that a later attempt can tell what has changed since its failure.
+import { resolve } from 'node:path';
+import { sanitizersIn } from './sanitizers.js';
+import { programOf } from '../../guests/hosting/programs.js';
 import { createHash } from 'node:crypto';
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -33,7 +36,8 @@ export function configurationOf({ system, systemOptions, options }: RunPlan): Co
     .update(anywhere(canonicalJson(launches)))
     .digest('hex')
     .slice(0, 16);
-  return { commandLine: launches[0].args.map((word) => anywhere(String(word))), hash };
+  const sanitizers = (!image && orUndefined(() => sanitizersIn(resolve(programOf(system, systemOptions).file)))) || [];
+  return { commandLine: launches[0].args.map((word) => anywhere(String(word))), hash, ...(sanitizers.length > 0 && { sanitizers }) };
 }
 
 /** @param failure what the run has shown */

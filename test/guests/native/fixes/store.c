@@ -3,6 +3,7 @@
 //   OVERFLOWS      with the argument --count, the second update breaks an assertion
 //   NO_ASSERTIONS  the assertion is compiled out
 //   CRASHES=0|1    the first update dies of SIGSEGV, with half of all timings
+//   SHIFTS         an update shifts a number too far, which only a sanitizer notices
 //   RACES          a compare-and-set releases its lock between comparing and setting
 #include <arpa/inet.h>
 #include <pthread.h>
@@ -33,6 +34,10 @@ static char *value_of(const char *key) {
 static void count_update(void) {
 #ifdef OVERFLOWS
   updates += counts;
+#endif
+#ifdef SHIFTS
+  volatile int shifted = 1 << (40 * counts);
+  (void)shifted;
 #endif
 #ifdef CRASHES
   static int is_later;
