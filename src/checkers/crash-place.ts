@@ -77,7 +77,7 @@ function messageAt(frame: Frame, crash: Crash): Message | undefined {
   if (reason === undefined || (!frame.source && !cause)) return undefined;
   const ofRust = reason.replace(RUST_HEADING, '');
   const [, comparison, remark = ''] = RUST_COMPARISON.exec(ofRust) ?? [];
-  if (comparison) return { text: `${comparison} ${firstClause(remark)}`.trim(), needsLine: firstWords(remark) === '' };
+  if (comparison) return { text: `${comparison} ${firstClause(remark)}`.trim(), needsLine: true };
   const [, call, value, error = ''] = RUST_UNWRAP.exec(ofRust) ?? [];
   if (call) {
     const kind = /\bkind: (\w+)/.exec(error)?.[1] ?? /^\w*/.exec(error)?.[0] ?? '';

@@ -119,7 +119,7 @@ const SAME_WITHIN = 3;
 
 /** How programs in Go say that they have caught a panic, if they print no stack. */
 const RECOVERED =
-  /^(?![\w.-]+: )[^"{]*?(\b([Rr]ecovered (from )?(a )?panic|[Pp]anic recovered): +[A-Za-z]|\b([Pp]anic|[Rr]ecovered)\b[^"]{0,80}\bruntime error: )/;
+  /^(?!(?!n(ode)?-?\d+:)[\w.-]+: )[^"{]*?(\b([Rr]ecovered (from )?(a )?panic|[Pp]anic recovered): +(?!(false|no|none|nil|null)\W*$)[A-Za-z]|\b([Pp]anic|[Rr]ecovered)\b[^"]{0,80}\bruntime error: )/;
 const IN_GO_STACK = /^\s|^goroutine \d|^[\w./~%-]+\.\S+(\(.*\))?$|^panic\(|^\W*stack\w*\W*$/i;
 
 const FIRST_LINES = new RegExp(

@@ -10,11 +10,11 @@ const HINT = /panic|Panic|PANIC|xception in thread|Sanitizer: |DATA RACE|runtime
 const HEADING =
   /http2?: panic serving |(thread '[^']*' (\(\d+\) )?)?panicked at |Exception in thread |(==\d+==\s*)?(WARNING|ERROR): (\w+Sanitizer: |DATA RACE)|\S+:\d+:\d+: runtime error: /;
 
-/** A logger's prefix ends in a sign, a number or a level, and a sentence that quotes a panic does not. */
-const PREFIX = /(^|[\]):|>\d-]\s+|\]|\t|\b(ERRO?R?|FATAL|CRIT\w*|WARN\w*|PANIC) +)$/;
+/** A logger's prefix ends in a sign, a number or a level, and perhaps a name. A sentence that quotes a panic does not. */
+const PREFIX = /(^|[\]):|>\d-]\s+|\]|\t|\b(ERRO?R?|FATAL|CRIT\w*|WARN\w*|PANIC) +)((?<=.)[\w-]+ )?$/;
 
 /** Assay puts the name of a program `beside` the server before its lines. Its panics are not the server's. */
-const OF_HELPER = /^(?!(panic|error|fatal):)[\w.-]+: /i;
+const OF_HELPER = /^(?!(panic|error|fatal|n(ode)?-?\d+):)[\w.-]+: /i;
 
 const RUST_LOCATION = /^\S+\.rs:\d+(:\d+)?$/;
 const UNCAUGHT = /\b(?:ERROR|FATAL|SEVERE|error)\b.*\bUncaught exception in thread:? ['"[]?([^'"\]:]+)/;

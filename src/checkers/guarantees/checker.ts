@@ -102,6 +102,7 @@ class GuaranteeChecker implements Checker {
       ...result,
       ...(idle.length > 0 && { facts: { ...result.facts, keysNotJudged: idle.length } }),
       verdict,
+      ...(verdict === 'unknown' && found.every((each) => each.idle) && { reason: 'thin-evidence' }),
       ...markedIn(found),
       ...(excused > 0 && { caveat: 'warning' }),
       ...(!isJudged && { caveat: 'not-judged' }),

@@ -51,9 +51,15 @@ function stackBelow(lines: readonly string[], from: number): string[] {
   return lines.slice(from, end < 0 ? undefined : end).filter((text) => IN_STACK.test(text));
 }
 
+/** Or else the innermost frame of a library, so that two such reports have different names. */
 function ownFrameOf(stack: readonly string[]): Frame | undefined {
-  if (!stack[0]?.includes('#')) return ownFramesIn(stack.map((text) => text.slice(2)))[0];
-  return stack.map(nativeFrame).find(({ isOwn }) => isOwn);
+  if (stack[0]?.includes('#')) {
+    const frames = stack.map(nativeFrame);
+    return frames.find(({ isOwn }) => isOwn) ?? frames.find(({ name }) => name !== '');
+  }
+  const [own] = ownFramesIn(stack.map((text) => text.slice(2)));
+  const name = stack[0]?.trim().replace(/\(\)$/, '');
+  return own ?? (name ? { name, isOwn: false, at: 0, source: undefined } : undefined);
 }
 
 function nativeFrame(text: string, at: number): Frame {

@@ -158,7 +158,7 @@ const WRAPPED = `${java('RuntimeException: cannot load', 'a.Main.run')}\nCaused 
 // biome-ignore format: a table
 it.each([
   ['log.rs:4: left == right', 'log.rs: assertion failed', rust('src/log.rs:4', 'assertion `left == right` failed\n  left: 1\n right: 0')],
-  ['log.rs: left == right terms differ', 'log.rs: assertion failed terms differ', rust('src/log.rs:4', 'assertion `left == right` failed: terms differ')],
+  ['log.rs:4: left == right terms differ', 'log.rs: assertion failed terms differ', rust('src/log.rs:4', 'assertion `left == right` failed: terms differ')],
   ['log.rs:4: left == right', 'thread main panicked at assertion failed left right', "thread 'main' panicked at 'assertion failed: `(left == right)`\n  left: `1`,\n right: `0`', src/log.rs:4:9"],
   ['log.rs: a <= b + 1', 'log.rs: assertion failed a b', rust('src/log.rs:4', 'assertion failed: a <= b + 1')],
   ['wal/mod.rs:4: unwrap of None', 'mod.rs: called on a value', rust('src/wal/mod.rs:4', 'called `Option::unwrap()` on a `None` value')],

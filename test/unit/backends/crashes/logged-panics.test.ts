@@ -47,7 +47,9 @@ it.each([
 });
 
 it.each([
-  'panicked at src/log.rs:4:5:\nno key',
+  ...['', 'n1: ', '[n1] worker ', '12:00:01 ERROR n1 kv '].map(
+    (prefix) => `${prefix}panicked at src/log.rs:4:5:\nno key`,
+  ),
   '2026-01-02T12:00:01Z ERROR kv::hook: panicked at src/log.rs:4:5:\nno key',
   "[2026-01-02T12:00:01Z ERROR panic] thread 'raft' panicked at 'no key': src/log.rs:4",
   '12:00:01 ERROR A panic occurred panic.payload="no key" panic.location="src/log.rs:4:5"',
@@ -71,6 +73,7 @@ it.each([
   "backup: thread 'main' panicked at src/main.rs:1:1:\nbackup: no server",
   '12:00:01 WARN Exception in thread "sender" java.io.IOException: closed, retrying',
   '12:00:01 INFO recovered from snapshot; panic recovery is on; recovered from panic: 0',
+  '12:00:01 INFO started, recovered from panic: false',
   '12:00:01 slow request\ngoroutine 7 [running]:\nmain.get(0x1)\n\t/a.go:9 +0x1',
   `12:00:01 panic recovered: net/http: abort Handler\n${STACK}`,
   '12:00:01 ERROR script.lua:3:1: runtime error: no such key',
@@ -128,4 +131,11 @@ it('a harmless line excuses neither another report nor the end of a process', ()
     'harmless-line',
   ]);
   expect(findingsIn(`panic: no key\n${STACK}`, { harmlessLines, code: 2 })).toEqual(['main.get: no key']);
+});
+
+it('races within a library are told apart', () => {
+  const [one, other] = ['mapassign', 'growslice'].map((name) =>
+    findingsIn(race('a', 'b').replace('mapassign', name).replaceAll('main.', 'runtime.')),
+  );
+  expect([one, other]).toEqual([[expect.stringContaining('mapassign')], [expect.stringContaining('growslice')]]);
 });
