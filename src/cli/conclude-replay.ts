@@ -1,5 +1,5 @@
 import { changesBetween, describeChanges, namesFix } from '../campaign/changed/changes.js';
-import { type Conclusion, concludeFix } from '../campaign/changed/conclusion.js';
+import { concludeFix, WAYS_PAST } from '../campaign/changed/conclusion.js';
 import { describeMoved } from '../campaign/changed/moved-locations.js';
 import type { WatchedTry } from '../campaign/changed/one-try.js';
 import { pc } from '../results/report/terminal-colours.js';
@@ -10,28 +10,29 @@ import type { Session } from './session.js';
 
 /**
  * Says what has changed since a failure that no attempt has shown. A replay has too few attempts to prove a fix. It is
- * unknown if none of them looked for the failure.
+ * unknown if no number of them could.
  *
- * @param advise prints the next step, unless the failure has occurred or was not looked for
+ * @param advise prints the next step, unless the failure has occurred or the result is unknown
  */
 export function concludeReplay(
   tries: readonly WatchedTry[],
   loaded: LoadedReplay,
   session: Session,
-  advise?: (concluded: Conclusion) => void,
+  advise?: () => void,
 ): void {
   const failedOn = loaded.kind === 'run' ? setupOfRun(loaded.earlier) : setupOfSchedule(loaded.stored);
   const changes = changesBetween(failedOn, tries[0]?.setup);
-  const isConfirmed = namesFix(failedOn.options, loaded.options.systemOptions);
+  const isConfirmed = loaded.isConfirmed || namesFix(failedOn.options, loaded.options.systemOptions);
   const concluded = concludeFix({ tries, hasEnoughPasses: false, changes, isConfirmed });
   if (concluded.conclusion === 'occurs') return;
   const { obstacle, why } = concluded;
-  if (obstacle !== 'unchecked') advise?.(concluded);
+  if (!obstacle) advise?.();
   const sentences = [
     describeMoved(tries),
     describeChanges(changes),
     why && pc.yellow(`Whether the bug is fixed is unknown, because ${why}.`),
+    obstacle && WAYS_PAST[obstacle],
   ];
   for (const sentence of sentences) if (sentence) session.print(sentence);
-  if (obstacle === 'unchecked' && session.exitCode === EXIT.valid) session.exitCode = EXIT.unknown;
+  if (obstacle && session.exitCode === EXIT.valid) session.exitCode = EXIT.unknown;
 }

@@ -21,6 +21,8 @@ interface GivenOptions {
   readonly catalogue: Catalogue;
   /** The flags that have replaced options of the system, such as `--bin ./fixed`. */
   readonly flags: readonly string[];
+  /** Whether the user has passed `--confirm-fix`. */
+  readonly isConfirmed: boolean;
 }
 
 /** What it takes to play a stored run or a schedule file again. */
@@ -116,7 +118,12 @@ export async function loadDebugged(
 export function withGivenOptions<Options extends RunOptions>(options: Options, catalogue: Catalogue, command: Command) {
   const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
   const systemOptions = { ...options.systemOptions, ...given };
-  return { options: { ...options, systemOptions }, flags: flagsOfStoredSystem(command, given), catalogue };
+  return {
+    options: { ...options, systemOptions },
+    flags: flagsOfStoredSystem(command, given),
+    catalogue,
+    isConfirmed: command.getOptionValue('confirmFix') === true,
+  };
 }
 
 /** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */

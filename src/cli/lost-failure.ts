@@ -63,9 +63,8 @@ export async function examineLostFailure(lost: LostFailure, store: ResultsStore,
     ? await tryNearby(scheduled, lost, store, session)
     : { made: [first], shown: again };
   session.exitCode = exitCodeOfRun(shown);
-  concludeReplay(made, loaded, session, ({ obstacle }) => {
-    const speaksForFix =
-      comparison !== undefined && made[0]?.outcome === 'passed' && !obstacle && !session.signal.aborted;
+  concludeReplay(made, loaded, session, () => {
+    const speaksForFix = comparison !== undefined && made[0]?.outcome === 'passed' && !session.signal.aborted;
     if (shown.verdict !== 'invalid') advise(lost, speaksForFix, session);
   });
   return shown;

@@ -101,6 +101,10 @@ describe.skipIf(isSkipped)('a broken assertion', () => {
       /^0: .* no longer occurs at its old rate/,
     );
     expect(await project.assay('replay bugs')).toMatch(unknown);
+    expect(await project.assay(`replay ${project.schedule}`)).toMatch(
+      /^2: .*only the configuration.*add --confirm-fix/,
+    );
+    expect(await project.assay(`replay ${project.schedule} --confirm-fix`)).toMatch(/^0/);
     writeFileSync(project.path('bugs', project.bug, 'fix.txt'), 'Nobody may use --count.');
     expect(await project.assay('replay bugs')).toMatch(/^0: Bugs: 1 fixed/);
   });

@@ -120,8 +120,8 @@ function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly
     bug.lastSeen = now;
     bug.lapsedConfirmation = bug.confirmation;
     // These stay clean on a build that has the bug, so their rate no longer holds.
-    for (const schedule of bug.schedules.filter((each) => conclusionOf(each, entry) === 'gone'))
-      Object.assign(schedule, { rate: undefined, clean: undefined });
+    for (const schedule of bug.schedules.filter((each) => each.hiddenBy || conclusionOf(each, entry) === 'gone'))
+      Object.assign(schedule, { rate: undefined, clean: undefined, hiddenBy: undefined });
   }
   bug.state = state;
 }

@@ -41,6 +41,9 @@ export function sortIntoEntries(
       if (!replay) return [];
       const { rate, clean, failedOn, hiddenBy } = replay;
       Object.assign(schedule, { rate, clean, failedOn, hiddenBy });
+      // The runs of a campaign know an accepted bug by its stored name.
+      if (replay.renamed && !acceptedFor(bug))
+        schedule.shows = { ...schedule.shows, place: undefined, ...replay.renamed };
       return replay;
     });
     return { bug, replays: own, found: [], assumed: [] };

@@ -94,10 +94,10 @@ export class ScheduleReplay {
     return this.result.conclusion === 'occurs';
   }
 
-  private count({ outcome, setup, told }: WatchedTry, runId: string | undefined): void {
+  private count({ outcome, setup, told, renamed }: WatchedTry, runId: string | undefined): void {
     this.result.tries++;
     if (outcome !== 'failed') return;
-    Object.assign(this.result, { conclusion: 'occurs', runId, told, failedOn: setup, hiddenBy: undefined });
+    Object.assign(this.result, { conclusion: 'occurs', runId, told, renamed, failedOn: setup, hiddenBy: undefined });
   }
 
   private lastMiss(): string | undefined {

@@ -1,13 +1,10 @@
 // What a certification would test right now: the program, the adapter and the other plugins.
-import { basename } from 'node:path';
 import { type Build, hashOfBuild, partsOf } from '../../backends/build/build.js';
-import { byFile, hashOfFile, hashOfValue } from '../../backends/build/file-hashes.js';
-import { machinesOf } from '../../backends/build/machines.js';
+import { byFile, hashOfValue } from '../../backends/build/file-hashes.js';
 import { modulesOf } from '../../backends/build/modules.js';
+import { hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import type { System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { isFile } from '../../core/reading/files.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
@@ -76,22 +73,4 @@ const modulesOfPlugin = byFile((file) => modulesOf(file, 'manifest'));
 function pluginParts(plugins: readonly (object | undefined)[]): Build {
   const files = plugins.flatMap((plugin) => (plugin && originOf(plugin) === 'folder' && fileOf(plugin)) || []);
   return partsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), 'the plugin code ');
-}
-
-const CONFIGURATION = /\.(conf|cfg|ini|properties|toml|xml|ya?ml)$/;
-
-/** An adapter may take settings from variables or files. Folders do not count, because they differ between machines. */
-function hashOfSettings(system: System, options: Record<string, unknown>): string {
-  const args = nodeTraitsOf(system).program?.program(options).args;
-  const text = JSON.stringify([
-    args,
-    machinesOf(system, options).map(({ command }) => command),
-    system.settingsHash?.(options),
-  ]);
-  const contentOf = (path: string): string => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '');
-  const paths = text.match(/[\w.@+/-]+/g) ?? [];
-  return hashOfValue([
-    text.replaceAll(process.cwd(), '.').replace(/(?<![\w./])\/[\w.@+/-]+/g, (path) => basename(path)),
-    paths.map(contentOf).join(''),
-  ]);
 }

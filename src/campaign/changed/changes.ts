@@ -10,6 +10,8 @@ export interface Changes {
   readonly program: ProgramChange;
   /** Such as "the option --reads". Undefined if none is known, but the older setup does not tell all. */
   readonly configuration: readonly string[] | undefined;
+  /** The flags that the nodes' command line no longer has. */
+  readonly lostFlags: readonly string[];
   /** "from 0.1.0 to 0.2.0" */
   readonly assay: string | undefined;
 }
@@ -28,6 +30,7 @@ export function changesBetween(before: Setup | undefined, now: Setup | undefined
   return {
     program,
     configuration: known.length > 0 || before.configuration ? known : undefined,
+    lostFlags: now.configuration ? flagsOf(before).filter((flag) => !flagsOf(now).includes(flag)) : [],
     assay: changeOfAssay(before, now),
   };
 }
@@ -62,6 +65,10 @@ function changeOfLaunch({ configuration: before }: Setup, { configuration: now }
       ? `the nodes' command line (now ${enumerated(differences)})`
       : "the nodes' arguments, variables or files",
   ];
+}
+
+function flagsOf({ configuration }: Setup): string[] {
+  return configuration?.commandLine.join(' ').match(/(?<!\S)--?[a-z][a-z._-]*/gi) ?? [];
 }
 
 function wordsOnlyIn(one: readonly string[], other: readonly string[], lead: string): string[] {

@@ -1,4 +1,5 @@
 // Whether a failure is gone. `replay`, `prove-fix` and the folder of bugs all ask here.
+import { enumerated } from '../../core/kernel/count.js';
 import type { Try } from '../../results/store/strategy-states.js';
 import type { Changes } from './changes.js';
 
@@ -13,7 +14,7 @@ export interface Evidence {
   readonly hiddenBy?: Hider | undefined;
 }
 
-type Hider = 'configuration' | 'assay';
+type Hider = 'configuration' | 'assay' | 'unseen';
 
 export interface Conclusion {
   readonly conclusion: 'occurs' | 'gone' | 'undecided';
@@ -24,6 +25,13 @@ export interface Conclusion {
   /** For the evidence of a later build, which must not take the credit. */
   readonly hiddenBy?: Hider | undefined;
 }
+
+/** What the user can do about each obstacle. */
+export const WAYS_PAST: Readonly<Record<NonNullable<Conclusion['obstacle']>, string>> = {
+  unchecked: 'Build and configure the program with the same assertions and checks as when it failed.',
+  unconfirmed: 'Check that this is the fixed build. If a change of the configuration is the fix, add --confirm-fix.',
+  'only-assay': 'Hunt for the bug again, to get a schedule that fails with this version of Assay.',
+};
 
 export function concludeFix(evidence: Evidence): Conclusion {
   const { tries, hasEnoughPasses, hiddenBy } = evidence;
@@ -42,14 +50,21 @@ function obstacleIn({
   isConfirmed,
   hiddenBy,
 }: Evidence): Omit<Conclusion, 'conclusion'> | undefined {
-  const { program, configuration, assay } = changes ?? {};
+  const { program, configuration, assay, lostFlags = [] } = changes ?? {};
   const hasSameConfiguration = configuration?.length === 0;
   if (program === 'same' && hasSameConfiguration && assay)
     return { obstacle: 'only-assay', why: 'only Assay has changed, which fixes nothing', hiddenBy: 'assay' };
   if (isConfirmed) return undefined;
   if (program !== 'same') {
-    const isHidden = hiddenBy === 'assay' ? assay !== undefined : hiddenBy === 'configuration' && !hasSameConfiguration;
-    return isHidden
+    // Many builds differ at each commit, so another program does not rule out that the flag made the difference.
+    if (lostFlags.length > 0)
+      return {
+        obstacle: 'unconfirmed',
+        why: `the nodes no longer get ${enumerated(lostFlags)}, which may hide the bug`,
+        hiddenBy,
+      };
+    const isUndone = { assay: !assay, configuration: hasSameConfiguration, unseen: false };
+    return hiddenBy && !isUndone[hiddenBy]
       ? { obstacle: 'unconfirmed', why: 'the failure had stopped occurring before the program changed', hiddenBy }
       : undefined;
   }
@@ -59,8 +74,8 @@ function obstacleIn({
       why: 'only the configuration has changed, which may hide the bug',
       hiddenBy: 'configuration',
     };
-  // The change may be in a file that the program reads, or in the adapter's client.
+  // The change may be in a file that the program reads, or in the adapter's client or promises.
   return hasEnoughPasses
-    ? { obstacle: 'unconfirmed', why: 'the program has not changed', hiddenBy: assay ? 'assay' : hiddenBy }
+    ? { obstacle: 'unconfirmed', why: 'the program has not changed', hiddenBy: 'unseen' }
     : undefined;
 }

@@ -8,7 +8,8 @@ import type { Schedule } from '../../results/store/schedule.js';
 import type { Try } from '../../results/store/strategy-states.js';
 import type { Course } from '../../run/record/course.js';
 
-const MOST_NEIGHBOURS = 8;
+/** The code may have moved into another function, so some neighbours are always of others. */
+const MOST_NEIGHBOURS = { all: 8, ofSameFunction: 6 } as const;
 
 /**
  * So many attempts try all neighbours, also those of a lock that is still taken and may have been renumbered. Later ones
@@ -41,8 +42,9 @@ export function awaitedLocations(
           ? []
           : { other, distance: distanceBetween(name, other, firstUs - startUs) },
       )
-      .sort((left, right) => left.distance - right.distance);
-    return { name, isEntered, neighbours: neighbours.slice(0, MOST_NEIGHBOURS).map(({ other }) => other) };
+      .sort((left, right) => left.distance - right.distance)
+      .filter(({ other }, index) => index < MOST_NEIGHBOURS.ofSameFunction || ownerOf(other) !== ownerOf(name));
+    return { name, isEntered, neighbours: neighbours.slice(0, MOST_NEIGHBOURS.all).map(({ other }) => other) };
   });
 }
 

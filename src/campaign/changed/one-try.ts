@@ -7,13 +7,15 @@ import type { Try } from '../../results/store/strategy-states.js';
 import { doubtOf } from '../../results/verdict/doubt.js';
 import {
   type Failure,
+  failureIn,
   findingOf,
   firstFailureOf,
   nameOf,
+  sameFailure,
   sameName,
   showsFailure,
 } from '../../results/verdict/failure.js';
-import { describeFinding } from '../../results/verdict/findings.js';
+import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
 import { Course } from '../../run/record/course.js';
 import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
@@ -26,6 +28,8 @@ export interface WatchedTry extends Try {
   readonly setup?: Setup;
   /** Only if the program has changed. */
   readonly awaited?: readonly AwaitedLocation[] | undefined;
+  /** The failure's present name, if an older version gave it another. */
+  readonly renamed?: Failure | undefined;
   /** How this run has shown the failure. */
   readonly told?: Told | undefined;
 }
@@ -71,11 +75,13 @@ export class TryWatch {
     const { schedule } = this.options;
     const tried = tryOf(record, course, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
+    const finding = findingOf(record.checks, failure);
     const mayHaveMoved = schedule && functions && isOfOtherProgram(schedule, record.facts);
     return {
       ...tried,
       setup: setupOfRun(record, failure),
       awaited: mayHaveMoved ? awaitedLocations(schedule, course, functions) : undefined,
+      renamed: finding && !sameFailure(failure, failureIn(finding)) ? failureIn(finding) : undefined,
       told: shown && toldBy(record, shown),
     };
   }
@@ -111,6 +117,15 @@ function stepsFor({ faults }: Schedule): Step[] {
   return stored.length > 0 ? stored : faults.map((each) => ({ ...each, met: {} }));
 }
 
+/** Whether all violations are reports after which the program went on. Each has a place of its own, and hides no other. */
+function hasOnlyReports({ checks }: RunRecord): boolean {
+  const findings = findingsOf(checks);
+  return (
+    findings.length > 0 &&
+    findings.every(({ anomaly }) => ['sanitizer-report', 'broken-assertion'].includes(anomaly.kind))
+  );
+}
+
 /** Why the run could not have shown the failure, whatever its course. */
 function whyUnjudged(record: RunRecord, { operations }: Course, failure: Failure): string | undefined {
   const { error, cutOff, checks, counts, options } = record;
@@ -118,7 +133,7 @@ function whyUnjudged(record: RunRecord, { operations }: Course, failure: Failure
   const other = firstFailureOf(record);
   if (cutOff) return other ? `the run ended at ${nameOf(other)}` : 'the run was cut off';
   const own = checks.find(({ checker }) => sameName(checker, failure.checker));
-  if (own?.verdict === 'invalid')
+  if (own?.verdict === 'invalid' && !hasOnlyReports(record))
     return `the run had ${nameOf(other ?? { rule: 'another violation', checker: own.checker })}`;
   if (own?.verdict === 'unknown') return `the check ${own.checker} could not decide`;
   if (operations.length > 0 && counts.ok === 0) return 'no operation succeeded';

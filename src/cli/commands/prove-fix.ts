@@ -12,7 +12,13 @@ import { cannotResume, openCampaign } from '../../results/store/open-campaign.js
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
 import { find } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
-import { addCampaignFlags, type CampaignFlags, refuseOtherFlags, requireSameShards } from '../flags/campaign-flags.js';
+import {
+  addCampaignFlags,
+  type CampaignFlags,
+  confirmFixFlag,
+  refuseOtherFlags,
+  requireSameShards,
+} from '../flags/campaign-flags.js';
 import { randomSeed } from '../flags/load-flags.js';
 import { flagsOfStoredSystem, givenSystemOptions } from '../flags/system-flags.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
@@ -34,7 +40,7 @@ export function addProveFix(program: Command, session: Session): void {
     .usage('[options] <failed>')
     .optionsGroup('Runs:')
     .addOption(failureRateFlag())
-    .option('--confirm-fix', 'accept a change of the configuration as the fix, although the program is the same')
+    .addOption(confirmFixFlag())
     .addOption(
       integerFlag('runs', 'run this many times without stopping at a failure, to measure how often it occurs', {
         min: 1,

@@ -13,7 +13,7 @@ import { systemWords } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
 import { compareReplay, mayDifferByMachine, NOT_THE_PACKED } from '../compare-replay.js';
 import { concludeReplay } from '../conclude-replay.js';
-import { knownFlag } from '../flags/campaign-flags.js';
+import { confirmFixFlag, knownFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
@@ -31,6 +31,7 @@ const TIMES_NEARBY = 6;
 interface ReplayFlags {
   readonly results: string;
   readonly bisect?: boolean;
+  readonly confirmFix?: boolean;
   readonly known?: unknown;
   readonly times?: number;
   readonly backend?: string;
@@ -65,6 +66,7 @@ export function addReplay(program: Command, session: Session): void {
         'for `git bisect run`: exit with 1 if the failure occurs, 0 if it is gone, and 125 if undecided',
       ).conflicts(['pack', 'trust']),
     )
+    .addOption(confirmFixFlag())
     .addOption(knownFlag())
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
@@ -78,6 +80,8 @@ export function addReplay(program: Command, session: Session): void {
               `--${flag}`,
               'Assay chooses the number of attempts for each schedule, and replays each schedule in its original backend',
             );
+        if (flags.confirmFix)
+          session.noteUnused('--confirm-fix', "a stored bug's fix is confirmed by fix.txt in its folder");
         return await (flags.bisect ? replayForBisect : replayFolder)(run, store, session, command);
       }
       if (flags.known) session.noteUnused('--known', 'this flag applies only when you replay a folder of bugs');

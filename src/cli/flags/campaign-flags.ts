@@ -88,6 +88,11 @@ export function bugsFlag(): Option {
   );
 }
 
+/** `--confirm-fix` of a replay or a proof. */
+export function confirmFixFlag(): Option {
+  return new Option('--confirm-fix', 'accept a change of the configuration as the fix');
+}
+
 function shardFlag(): Option {
   return new Option(
     '--shard <part>',

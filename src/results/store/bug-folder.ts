@@ -1,6 +1,5 @@
 import { accessSync, constants, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy, lookUp } from '../../core/kernel/maps.js';
 import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
@@ -121,16 +120,10 @@ export function writeBugFolder({ path, bugs, schedules, history, isRenamed }: Bu
 }
 
 async function read(path: string, subfolders: readonly string[]): Promise<BugFolder> {
-  const bugs = subfolders.map(
+  const copies = subfolders.map(
     (each): Bug => ({ ...readBug(join(path, each)), ...(dirname(each) !== '.' && { group: dirname(each) }) }),
   );
-  const twice = [...groupBy(bugs, ({ name }) => name).values()].find((alike) => alike.length > 1);
-  if (twice)
-    throw new AssayError(
-      'bad-file',
-      `${enumerated(twice.map((bug) => pathOfBug(path, bug)))} are the same bug`,
-      'Keep one of these folders.',
-    );
+  const bugs = [...groupBy(copies, ({ name }) => name).values()].map((alike) => alike.reduce(newerCopy));
   bugs.sort((left, right) => left.firstSeen.at.localeCompare(right.firstSeen.at));
   const schedules = new Map<string, ScheduledRun>();
   for (const bug of bugs)
@@ -142,6 +135,13 @@ async function read(path: string, subfolders: readonly string[]): Promise<BugFol
   };
   const history = isFile(file) ? parseEditedJson(file, readText(file), nightsFileSchema, words) : undefined;
   return { path, bugs, schedules, history };
+}
+
+/** A cache of CI brings a bug back to the folder from which the user has moved it. The user's files count in either copy. */
+function newerCopy(one: Bug, other: Bug): Bug {
+  const changedAt = ({ fixed, lastSeen }: Bug): string => (fixed ?? lastSeen).at;
+  const [newer, older] = changedAt(one) >= changedAt(other) ? [one, other] : [other, one];
+  return { ...newer, reason: newer.reason ?? older.reason, confirmation: newer.confirmation ?? older.confirmation };
 }
 
 function readBug(folder: string): Bug {

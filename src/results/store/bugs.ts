@@ -35,7 +35,7 @@ const countsSchema = z.object({
   /** The setup with which it last failed in a replay. */
   failedOn: setupSchema.optional(),
   /** Present if it has stopped failing while the program was still the same. */
-  hiddenBy: z.enum(['configuration', 'assay']).optional(),
+  hiddenBy: z.enum(['configuration', 'assay', 'unseen']).optional(),
 });
 
 const toldSchema = z.object({ headline: z.string(), story: z.array(z.string()) });
@@ -103,6 +103,8 @@ const replaySchema = countsSchema.extend({
   runId: z.string().optional(),
   /** How that run has shown the failure. */
   told: toldSchema.optional(),
+  /** The failure's present name, if it has matched by a name that an older version gave it. */
+  renamed: failureSchema.optional(),
   /** Sentences about what its passes show, and what has changed since it failed. */
   notes: z.array(z.string()).optional(),
   /** Present if it is undecided until the user confirms the fix. */

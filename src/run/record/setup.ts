@@ -1,15 +1,13 @@
 // Records what a run tested, so that a later attempt can tell what has changed since its failure.
 import { resolve } from 'node:path';
-import { sanitizersIn } from './sanitizers.js';
-import { programOf } from '../../guests/hosting/programs.js';
-import { createHash } from 'node:crypto';
+import { hashOfSettings } from '../../backends/build/settings.js';
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { comparePrograms } from '../../core/kernel/program-hash.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import { programOf } from '../../guests/hosting/programs.js';
 import { wasBroken } from '../../results/store/assertion-tally.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Failure, Schedule } from '../../results/store/schedule.js';
@@ -17,27 +15,25 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Configuration, Setup } from '../../results/store/setup.js';
 import { showsFailure } from '../../results/verdict/failure.js';
 import type { RunPlan } from '../plan/plan-run.js';
+import { sanitizersIn } from './sanitizers.js';
 
 /** Undefined if the nodes have no command, or the adapter throws. The run reports that error. */
 export function configurationOf({ system, systemOptions, options }: RunPlan): Configuration | undefined {
   const { guest, image, program } = nodeTraitsOf(system);
   const [server, nodes] = [guest ?? image, runNodes(options)];
-  const launches = orUndefined(() => {
-    if (!server) return program && [{ args: program.program(systemOptions).args }];
-    return nodes.map((id) => {
-      const { command, ...settings } = server.command({ id, nodes, options: systemOptions });
-      return { args: command.slice(1), ...settings };
-    });
+  return orUndefined(() => {
+    const words =
+      server?.command({ id: nodes[0] ?? '', nodes, options: systemOptions }).command.slice(1) ??
+      program?.program(systemOptions).args;
+    if (!words) return undefined;
+    const sanitizers = image ? [] : sanitizersIn(resolve(programOf(system, systemOptions).file));
+    return {
+      // Another checkout of the same project has the same command line.
+      commandLine: words.map((word) => word.replaceAll(`${process.cwd()}/`, './')),
+      hash: hashOfSettings(system, systemOptions).slice(0, 16),
+      ...(sanitizers.length > 0 && { sanitizers }),
+    };
   });
-  if (!launches?.[0]) return undefined;
-  // Another checkout of the same project has the same configuration.
-  const anywhere = (text: string): string => text.replaceAll(`${process.cwd()}/`, './');
-  const hash = createHash('sha256')
-    .update(anywhere(canonicalJson(launches)))
-    .digest('hex')
-    .slice(0, 16);
-  const sanitizers = (!image && orUndefined(() => sanitizersIn(resolve(programOf(system, systemOptions).file)))) || [];
-  return { commandLine: launches[0].args.map((word) => anywhere(String(word))), hash, ...(sanitizers.length > 0 && { sanitizers }) };
 }
 
 /** @param failure what the run has shown */

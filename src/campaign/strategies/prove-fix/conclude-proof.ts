@@ -10,11 +10,11 @@ import {
   type FailureRate,
   percent,
 } from '../../changed/clean-runs.js';
-import { concludeFix } from '../../changed/conclusion.js';
+import { concludeFix, WAYS_PAST } from '../../changed/conclusion.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
-import { evidenceOfTries, mergeTries, progressOfTries, WAYS_PAST } from './conclude-tries.js';
+import { evidenceOfTries, mergeTries, progressOfTries } from './conclude-tries.js';
 import { oneBuild } from './one-build.js';
 
 /**

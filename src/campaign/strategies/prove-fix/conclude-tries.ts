@@ -6,7 +6,7 @@ import { nameOf } from '../../../results/verdict/failure.js';
 import { inAll, NO_TRIES } from '../../changed/builds.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
 import { describeBound, describeTenth, percent } from '../../changed/clean-runs.js';
-import { type Conclusion, concludeFix } from '../../changed/conclusion.js';
+import { type Conclusion, concludeFix, WAYS_PAST } from '../../changed/conclusion.js';
 import {
   type Before,
   type Measurement,
@@ -20,13 +20,6 @@ import { oneBuild } from './one-build.js';
 
 /** Most shrunk schedules fail at least this often. It is only for the estimate of time. */
 const USUAL = { assumed: 0.4 };
-
-/** What the user can do about each obstacle. */
-export const WAYS_PAST: Readonly<Record<NonNullable<Conclusion['obstacle']>, string>> = {
-  unchecked: 'Build and configure the program with the same assertions and checks as when it failed.',
-  unconfirmed: 'Check that this is the fixed build. If a change of the configuration is the fix, add --confirm-fix.',
-  'only-assay': 'Hunt for the bug again, to get a schedule that fails with this version of Assay.',
-};
 
 /** How often the failure occurred before the change. */
 export function beforeOf({ assumed, before }: TriedFailure): Before {

@@ -192,7 +192,7 @@ export class NearbyStrategy implements Strategy {
       this.isStopped = true;
       return undefined;
     }
-    const { setup: _, awaited: __, told: ___, ...tried } = played;
+    const { setup: _, awaited: __, told: ___, renamed: ____, ...tried } = played;
     made.push({ ...tried, ...id });
     this.record.progress = progressOfTries(this.proof, this.record.shard?.of);
     return made.at(-1);

@@ -1,4 +1,4 @@
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { enterNight, sumOfBugs } from '../../../../src/campaign/bugs/enter-night.js';
@@ -137,10 +137,9 @@ it('shards give the worst replay with the most tries, and the time of the last o
   expect(await sumOfBugs([campaignWith({})], undefined)).toBeUndefined();
 });
 
-it('a bug that is in the folder twice is refused, unless the second is in another folder of bugs', async () => {
-  const path = written([]);
-  cpSync(written([]), join(path, 'other'), { recursive: true });
-  expect((await readBugFolder(path)).bugs).toHaveLength(1);
-  cpSync(join(path, 'a'), join(path, 'disk/a'), { recursive: true });
-  await expect(readBugFolder(path)).rejects.toThrow(`${path}/a and ${path}/disk/a are the same bug`);
+it('of a bug that is in the folder twice, the newer copy counts, with the reason of either', async () => {
+  const path = written([], [bug('a', [POWER]), bug('a', [POWER], { group: 'disk', lastSeen: { at: '2026-02' } })]);
+  cpSync(written([], [bug('of another folder', [POWER])]), join(path, 'other'), { recursive: true });
+  writeFileSync(join(path, 'a/reason.txt'), 'Later.');
+  expect((await readBugFolder(path)).bugs).toMatchObject([{ name: 'a', group: 'disk', reason: 'Later.' }]);
 });

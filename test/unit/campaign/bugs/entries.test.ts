@@ -89,6 +89,20 @@ describe('the schedules of an entry', () => {
     ).toBe(kept);
   });
 
+  it('take the present name of their failure, unless it is accepted', () => {
+    const night = (own = {}) =>
+      after([POWER], [{ ...OCCURS, renamed: CRASH }], [seen(['power'], { failure: CRASH })], own);
+    expect(night()).toMatchObject({ unexplained: [], schedules: [{ shows: CRASH }] });
+    expect(night({ reason: 'Later.' }).schedules).toMatchObject([{ shows: LOST }]);
+  });
+
+  it('that pass while another still fails need no confirmation later', () => {
+    expect(after([POWER, CUT], [OCCURS, { hiddenBy: 'assay' }]).schedules?.[1]).toMatchObject({
+      hiddenBy: undefined,
+      rate: undefined,
+    });
+  });
+
   it('gain no rule while it is accepted', () => {
     const found = shrunk(schedule(9, ['power'], { alsoShows: [{ ...CRASH, needs: [] }] }));
     expect(after([{ ...POWER, ...RARE }], [OCCURS], [found], { reason: 'Later.' }).kept).toBe('1 9');

@@ -87,12 +87,12 @@ const STEPS = [
   fc.constant(step('a pull request', (model, project) => checked(model, project, () => project.pullRequest()))),
   someFlaws.map((flaws) =>
     step(`commit [${flaws}]`, async (model, project) => {
-      Object.assign(project, { flaws, trouble: 'none' });
+      Object.assign(project, { flaws, trouble: project.trouble === 'lost option' ? 'lost option' : 'none' });
       model.isTested = false;
     }),
   ),
-  // If the program changes together with its configuration, nobody can tell which of them ended a failure.
-  fc.constantFrom<Trouble>('broken build', 'lost option', 'no checks', 'other Assay').map((trouble) =>
+  // If the program changes together with Assay, nobody can tell which of them ended a failure.
+  fc.constantFrom<Trouble>('none', 'broken build', 'lost option', 'no checks', 'other Assay').map((trouble) =>
     step(
       trouble,
       async (_, project) => Object.assign(project, { trouble }),

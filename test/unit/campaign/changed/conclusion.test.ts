@@ -67,7 +67,7 @@ describe('attempts that pass', () => {
     ['another program', { ...REBUILT, ...UPDATED }, {}, 'gone'],
     ['another program, too few times', REBUILT, { hasEnoughPasses: false }, 'undecided'],
     ['an unknown setup', {}, { changes: undefined }, 'gone'],
-    ['the same setup', {}, {}, 'undecided unconfirmed'],
+    ['the same setup', {}, {}, 'undecided unconfirmed unseen'],
     ['the same setup, a few times', {}, { hasEnoughPasses: false }, 'undecided'],
     ['another configuration', { ...RECONFIGURED, ...UPDATED }, {}, 'undecided unconfirmed configuration'],
     ['a confirmed configuration', RECONFIGURED, { isConfirmed: true }, 'gone'],
@@ -76,11 +76,11 @@ describe('attempts that pass', () => {
       'another Assay, for an older schedule',
       {},
       { changes: since(UPDATED, { configuration: undefined }) },
-      'undecided unconfirmed assay',
+      'undecided unconfirmed unseen',
     ],
     [
       'a program that changed after the configuration',
-      { ...REBUILT, ...RECONFIGURED },
+      { ...REBUILT, options: {} },
       { hiddenBy: 'configuration' },
       'undecided unconfirmed configuration',
     ],
@@ -91,7 +91,14 @@ describe('attempts that pass', () => {
       { hiddenBy: 'assay' },
       'undecided unconfirmed assay',
     ],
-    ['a program and a configuration that changed together', { ...REBUILT, ...RECONFIGURED }, {}, 'gone'],
+    ['a program that changed after something unseen', REBUILT, { hiddenBy: 'unseen' }, 'undecided unconfirmed unseen'],
+    ['another program that has lost a flag', { ...REBUILT, ...RECONFIGURED }, {}, 'undecided unconfirmed'],
+    [
+      'another program with another value and a new flag',
+      { ...REBUILT, ...launch('-v2', '--snapshots=1', '--sync') },
+      {},
+      'gone',
+    ],
   ])('with %s', (_, now, more, conclusion) => {
     expect(concluded(now, more)).toBe(conclusion);
   });

@@ -206,6 +206,21 @@ describe('a try', () => {
     expect(tryOf(record, courseLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
   });
 
+  it("counts beside another sanitizer's report, but not beside another crash", () => {
+    const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put' };
+    const beside = (kind: string) => runWith([check('crashes', { anomalies: [anomaly(kind, { place: 'get' })] })]);
+    expect([race.rule, 'panic'].map((kind) => tryOf(beside(kind), new Course(), race).outcome)).toEqual([
+      'passed',
+      'missed',
+    ]);
+  });
+
+  it('gives the present name of a failure that an older version has named', () => {
+    const record = runWith([check('crashes', { anomalies: [anomaly('panic', { place: 'new', formerPlace: 'old' })] })]);
+    const renamed = ['old', 'new'].map((place) => new TryWatch(RUN, { ...other, place }).conclude(record).renamed);
+    expect(renamed).toEqual([{ ...other, place: 'new' }, undefined]);
+  });
+
   it('without operations needs none to succeed', () => {
     expect(tryOf(runWith([HELD], { counts: { ...COUNTS, ok: 0 } }), new Course(), LOST).outcome).toBe('passed');
   });

@@ -1,0 +1,24 @@
+import { basename } from 'node:path';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { System } from '../../core/contracts/system.js';
+import { isFile } from '../../core/reading/files.js';
+import { hashOfFile, hashOfValue } from './file-hashes.js';
+import { machinesOf } from './machines.js';
+
+const CONFIGURATION = /\.(conf|cfg|env|ini|json|properties|toml|xml|ya?ml)$/;
+
+/** An adapter may take settings from variables or files. Folders do not count, because they differ between machines. */
+export function hashOfSettings(system: System, options: Record<string, unknown>): string {
+  const args = nodeTraitsOf(system).program?.program(options).args;
+  const text = JSON.stringify([
+    args,
+    machinesOf(system, options).map(({ command }) => command),
+    system.settingsHash?.(options),
+  ]);
+  const contentOf = (path: string): string => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '');
+  const paths = text.match(/[\w.@+/-]+/g) ?? [];
+  return hashOfValue([
+    text.replaceAll(process.cwd(), '.').replace(/(?<![\w./])\/[\w.@+/-]+/g, (path) => basename(path)),
+    paths.map(contentOf).join(''),
+  ]);
+}
