@@ -72,6 +72,8 @@ export interface SimulatorSettings {
   readonly isThrifty: boolean;
   /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
   readonly skipsIdleWakeups: boolean;
+  /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
+  readonly isOlderLinux: boolean;
   /** Whether Assay's library takes the place of a simulated machine's libvoidstar.so. */
   readonly replacesSdkLibrary: boolean;
   /** Whether the workload is `test-commands`. The machines' programs may then ask for a time without faults. */
@@ -160,6 +162,7 @@ const DEFAULTS: Settings = {
   hasLinuxTcp: true,
   isThrifty: true,
   skipsIdleWakeups: true,
+  isOlderLinux: false,
   replacesSdkLibrary: true,
   runsCommands: false,
   tellsMembers: true,

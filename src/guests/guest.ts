@@ -168,6 +168,8 @@ export interface Kernel extends Equipment {
   readonly isThrifty: boolean;
   /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
   readonly skipsIdleWakeups: boolean;
+  /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
+  readonly isOlderLinux: boolean;
   /** See the run's option `pinsHost`. */
   readonly pinsHost: boolean;
   /** The outputs that take no time. See the run's option `freeLogs`. */

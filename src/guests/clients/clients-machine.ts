@@ -92,6 +92,7 @@ export class ClientsMachine implements Machine {
       isThrifty: false,
       pinsHost: false,
       skipsIdleWakeups: false,
+      isOlderLinux: false,
       isWatched: false,
       freeLogs: [],
       writeOutput: (to, bytes) => this.writeOutput(to, bytes),

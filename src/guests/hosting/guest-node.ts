@@ -206,6 +206,7 @@ export class GuestNode extends SimNode {
       sight: this.cluster.sight,
       pinsHost: options.pinsHost,
       skipsIdleWakeups: options.skipsIdleWakeups,
+      isOlderLinux: options.isOlderLinux,
       isThrifty: options.isThrifty,
       freeLogs: !options.hasFreeLogs ? [] : role.read ? ['stderr'] : ['stdout', 'stderr'],
       neededFolders: neededFolders(options.system),

@@ -48,6 +48,7 @@ export interface ProcessContext extends Equipment {
   readonly sight?: Sight | undefined;
   readonly isThrifty: boolean;
   readonly skipsIdleWakeups: boolean;
+  readonly isOlderLinux: boolean;
   readonly pinsHost: boolean;
   /** The time before its first turn. Default: 0. */
   readonly pauseUs?: Micros;
@@ -132,6 +133,7 @@ export class GuestProcess implements Machine {
       isWatched: world.onlooker !== undefined,
       pinsHost: context.pinsHost,
       skipsIdleWakeups: context.skipsIdleWakeups,
+      isOlderLinux: context.isOlderLinux,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,
       tools: context.tools,

@@ -197,6 +197,7 @@ export class NativeProcess implements Guest {
       reportsUses: host.observer !== undefined,
       isThrifty,
       skipsIdleWakeups: this.kernel.skipsIdleWakeups,
+      isOlderLinux: this.kernel.isOlderLinux,
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       callUs,
       isIdle,

@@ -18,6 +18,9 @@ const NEW_PACE = 10;
 /** The first revision in which machines get Assay's libvoidstar.so, and a program for `$ANTITHESIS_STOP_FAULTS`. */
 const SDK_TOOLS = 12;
 
+/** The first revision in which Linux has /dev/sysgenid. */
+const NEWER_LINUX = 15;
+
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
 const CORRECTIONS: readonly Correction[] = [
   {
@@ -229,6 +232,13 @@ const CORRECTIONS: readonly Correction[] = [
     what: "the record of connections in TCP's backoff, and `TCP_USER_TIMEOUT` with a full window",
     affects: ({ options, counts }) => options.linuxTcp === true && Object.keys(counts.faults).length > 0,
   },
+  {
+    revision: NEWER_LINUX,
+    what: "the jitter of the processor's time counter, without which aws-lc aborted",
+    affects: ({ facts, checks }) =>
+      facts.systemCalls !== undefined &&
+      checks.some(({ checker, verdict }) => checker === CRASHES && verdict !== 'valid'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
@@ -250,7 +260,14 @@ export function predatesSdkTools({ schedule }: Pick<RunOptions, 'schedule'>): bo
   return schedule?.shows !== undefined && (schedule.revision ?? 1) < SDK_TOOLS;
 }
 
+/** The same for {@link NEWER_LINUX}. */
+export function keepsOlderLinux({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
+  return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEWER_LINUX;
+}
+
 /** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
 export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): number {
-  return keepsOldPace(options) ? NEW_PACE - 1 : predatesSdkTools(options) ? SDK_TOOLS - 1 : REVISION;
+  if (keepsOldPace(options)) return NEW_PACE - 1;
+  if (predatesSdkTools(options)) return SDK_TOOLS - 1;
+  return keepsOlderLinux(options) ? NEWER_LINUX - 1 : REVISION;
 }

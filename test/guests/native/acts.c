@@ -67,6 +67,16 @@ static void ask_processor(void) {
   for (int at = 0; at < 2; at++) printf("%lu %lu\n", read_counter(), signature_of(at));
 }
 
+// Prints the steps between readings of the counter, as a collector of entropy takes them. Then does so for a few only.
+static void measure_counter(void) {
+  static unsigned long readings[501];
+  for (int steps = 500; steps >= 10; steps /= 50) {
+    usleep(1000);
+    for (int at = 0; at <= steps; at++) readings[at] = read_counter();
+    for (int at = 1; at <= steps; at++) printf("%ld%c", readings[at] - readings[at - 1], at < steps ? ' ' : '\n');
+  }
+}
+
 // Reads the counter as code from a compiler at run time would.
 static void read_counter_in_new_code(void) {
   char *copy = mmap(NULL, 64, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
@@ -251,6 +261,8 @@ int main(int count, char **words) {
     spin(words[2]);
   } else if (!strcmp(act, "processor")) {
     ask_processor();
+  } else if (!strcmp(act, "jitter")) {
+    measure_counter();
   } else if (!strcmp(act, "features")) {
     printf("%lu\n%lu\n", getauxval(AT_HWCAP), getauxval(AT_HWCAP2));
     exit(0);

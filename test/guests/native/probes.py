@@ -95,6 +95,11 @@ def reserve(when):
         print(outcome(os.write, file, bytes(2 * BLOCK)), outcome(os.write, file, b"x"))
 
 
+def generation():
+    """Maps the machine's generation as aws-lc does."""
+    print(len(mmap.mmap(os.open("/dev/sysgenid", os.O_RDONLY), 4, prot=mmap.PROT_READ).read()))
+
+
 def figures():
     """Prints whether the ways to learn one figure agree."""
     time.sleep(5)

@@ -75,6 +75,7 @@ static void charge_until_now(Thread *thread) {
 
 static void count_call(Thread *thread) {
   thread->call.name = name_of_call(thread->call.number);
+  thread->counter_readings = 0;
   bool is_restless = ++thread->calls_awake > RESTLESS_CALLS;
   advance_to(end_of_call(now(), is_restless ? greatest(RESTLESS_CALL_NANOS, call_nanos) : call_nanos, hides_readings));
   charge_until_now(thread);

@@ -65,6 +65,7 @@ export const ORDERS = {
     hasShortcuts: 'flag',
     isThrifty: 'flag',
     skipsIdleWakeups: 'flag',
+    isOlderLinux: 'flag',
     pinsHost: 'flag',
     /** Whether to report `usedFile`. It changes no event. */
     reportsUses: 'flag',

@@ -80,6 +80,10 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(await probe(guests, guests.n1, 'reserve later')).toEqual(['8192 ENOSPC']);
     }));
 
+  it('has the device that spares aws-lc its measurements of jitter', async () => {
+    expect(await once('generation')).toEqual(['4']);
+  });
+
   it('has figures in /proc that agree with each other and with the calls', async () => {
     expect(await once('figures', 6000)).toEqual([
       ...['rested True', 'fields True R True', 'cpu True True', 'memory True True', 'uptime True'],

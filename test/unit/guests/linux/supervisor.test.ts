@@ -220,6 +220,17 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       expect(await drawn(2)).not.toEqual(first);
     });
 
+    it('finds seeded jitter in a rising counter, but only if it reads the counter many times in a row', async () => {
+      const steps = async (seed: number) =>
+        (await outcomeOf(await act('jitter'), seed)).log.map((line) => line.split(' ').map(Number));
+      const [many = [], few] = await steps(1);
+      expect(new Set(many).size).toBeGreaterThan(100);
+      expect(Math.min(...many)).toBeGreaterThan(0);
+      expect(new Set(few).size).toBe(1);
+      expect(await steps(1)).toEqual([many, few]);
+      expect(await steps(2)).not.toEqual([many, few]);
+    });
+
     it('reads the real counter in code that it makes only where the run names that limit', async () => {
       const read = async () => (await outcomeOf(await act('new-code'), 1)).log.join();
       const [first, second] = [await read(), await read()];

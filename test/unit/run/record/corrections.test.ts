@@ -2,7 +2,13 @@ import { expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
 import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { correctedSince, keepsOldPace, REVISION, revisionOfSchedule } from '../../../../src/run/record/corrections.js';
+import {
+  correctedSince,
+  keepsOlderLinux,
+  keepsOldPace,
+  REVISION,
+  revisionOfSchedule,
+} from '../../../../src/run/record/corrections.js';
 
 function stored(nemesis: string, more: object = {}): RunRecord {
   const options = runOptions({ system: 'raft', nodes: 3, nemeses: parsePluginSpecs('nemesis', nemesis) });
@@ -46,4 +52,11 @@ it.each([
 ])('%s passes its pace on to the schedule that is recorded from it', (_, options, isOld) => {
   expect(keepsOldPace(options)).toBe(isOld);
   expect(keepsOldPace(scheduled(revisionOfSchedule(options)))).toBe(isOld);
+});
+
+it.each([
+  [14, true],
+  [REVISION, false],
+])('a schedule of revision %i passes its Linux on', (revision, isOld) => {
+  expect(keepsOlderLinux(scheduled(revisionOfSchedule(scheduled(revision))))).toBe(isOld);
 });

@@ -79,7 +79,7 @@ static bool is_revealing(Instruction instruction) {
 }
 
 // The counter counts nanoseconds.
-bool emulate_instruction(Registers *registers, const unsigned char *code) {
+bool emulate_instruction(Registers *registers, const unsigned char *code, uint64_t *counter_readings) {
   Instruction instruction = instruction_at(code, 0);
   if (instruction <= LOWER_HALF) instruction |= READ_OF_SYSTEM;
   if (!is_revealing(instruction)) return false;
@@ -90,8 +90,7 @@ bool emulate_instruction(Registers *registers, const unsigned char *code) {
     // That tells of success.
     forget_conditions(registers);
   } else if (source != CNTFRQ) {
-    value = read_clock(clock_page, CLOCK_MONOTONIC);
-    clock_page->readings_left--;
+    value = read_counter(1, counter_readings);
   }
   put_register(registers, register_in(instruction, 0), value);
   registers->general.pc += sizeof instruction;

@@ -4,6 +4,8 @@
 #include <stdarg.h>
 #include <sys/wait.h>
 
+bool is_older_linux;
+
 // The simulator reads stderr when it finds the supervisor gone.
 void fail(const char *format, ...) {
   const char *cause = strerror(errno);

@@ -71,6 +71,9 @@ void path_of(int descriptor, char path[PATH_MAX]);
 // Opens the file of one of the supervisor's descriptors anew. -1 if that fails.
 int reopen(int descriptor, int flags);
 
+// True for an older schedule, whose events must stay.
+extern bool is_older_linux;
+
 // Bytes that are added at the end and taken from the front.
 typedef struct {
   char *bytes;
@@ -83,7 +86,7 @@ void dequeue(Queue *queue, size_t count);
 // chance.c
 
 // Each use has its own random stream, so that an extra draw in one does not change the others.
-typedef enum { FOR_SCHEDULE, FOR_PROGRAM } Use;
+typedef enum { FOR_SCHEDULE, FOR_PROGRAM, FOR_JITTER, USE_COUNT } Use;
 void seed_chance(uint64_t seed);
 // The next draws depend on the seed and the label, but not on the number of earlier draws.
 void restart_chance(Use use, uint64_t label);
@@ -120,6 +123,8 @@ void create_clock(int vdso_image);
 Nanos now(void);
 Nanos wall_now(void);
 void advance_to(Nanos time);
+// Reads the processor's time counter, and adds that to the thread's readings since its last call.
+uint64_t read_counter(uint64_t ticks_per_nanosecond, uint64_t *readings);
 // Whether times are rounded, so that a few more readings of the clock move no later call and no deadline.
 extern bool hides_readings;
 // The time at which a sleep with some slack ends.

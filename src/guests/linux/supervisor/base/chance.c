@@ -1,7 +1,7 @@
 // Randomness from the simulator's seed.
 #include "base.h"
 
-static uint64_t first_state, states[2];
+static uint64_t first_state, states[USE_COUNT];
 
 void seed_chance(uint64_t seed) {
   first_state = mix(0, seed);

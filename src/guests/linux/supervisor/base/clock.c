@@ -4,6 +4,9 @@
 #include <elf.h>
 #include <sys/mman.h>
 
+// A thread that reads the counter more often without a call is measuring the counter itself.
+#define EXACT_COUNTER_READINGS 24
+
 static ClockPage before_start;
 volatile ClockPage *clock_page = &before_start;
 ShortcutPages *shortcuts;
@@ -34,6 +37,15 @@ Nanos wall_now(void) {
 
 void advance_to(Nanos time) {
   if (time > now()) clock_page->now = time;
+}
+
+// The library jitterentropy, from which aws-lc takes its seed, fails if equal work always takes equally long. So a
+// reading shows any moment of the time that it takes. The counter still rises, and the clocks are not affected.
+uint64_t read_counter(uint64_t ticks_per_nanosecond, uint64_t *readings) {
+  uint64_t begin = ticks_per_nanosecond * now();
+  uint64_t end = ticks_per_nanosecond * read_clock(clock_page, CLOCK_MONOTONIC);
+  clock_page->readings_left--;
+  return ++*readings > EXACT_COUNTER_READINGS ? end - draw(FOR_JITTER) % greatest(end - begin, 1) : end;
 }
 
 // Programs compute with multiples of READING_NANOS, give or take their readings. So it rounds between two multiples.

@@ -93,7 +93,7 @@ uint64_t censor_auxiliary(uint64_t type, uint64_t value);
 // Whether an instruction that was made to trap may have caused this signal.
 bool may_be_trapped_instruction(const siginfo_t *cause);
 // Carries out such an instruction. False for any other.
-bool emulate_instruction(Registers *registers, const unsigned char *code);
+bool emulate_instruction(Registers *registers, const unsigned char *code, uint64_t *counter_readings);
 
 // An instruction that reveals the real world, and that the kernel cannot always trap.
 typedef struct {

@@ -128,7 +128,7 @@ bool emulate_trapped_instruction(Thread *thread) {
   if (!may_be_trapped_instruction(&cause)) return false;
   get_registers(thread->id, &registers);
   peek_code(thread, next_instruction(&registers), code);
-  if (!emulate_instruction(&registers, code)) return false;
+  if (!emulate_instruction(&registers, code, &thread->counter_readings)) return false;
   set_registers(thread->id, &registers);
   if (clock_page->readings_left < 0) yield(thread, 0);
   return true;

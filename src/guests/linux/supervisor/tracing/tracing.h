@@ -165,6 +165,8 @@ struct Thread {
   Address cleared_at_exit;
   // Calls, free calls and yields since the thread last waited.
   uint64_t calls_awake, free_calls_awake, yields_awake;
+  // Readings of the time counter since its last call.
+  uint64_t counter_readings;
   // Sends since it last waited or received.
   uint64_t sends_in_a_row;
   // The number of the epoll instance that it last asked for events.

@@ -113,11 +113,10 @@ bool may_be_trapped_instruction(const siginfo_t *cause) {
   return cause->si_signo == SIGSEGV && cause->si_code == SI_KERNEL;
 }
 
-bool emulate_instruction(Registers *at, const unsigned char *code) {
+bool emulate_instruction(Registers *at, const unsigned char *code, uint64_t *counter_readings) {
   bool is_rdtscp = code[0] == ESCAPE && code[1] == 0x01 && code[2] == 0xf9;
   if ((code[0] == ESCAPE && code[1] == 0x31) || is_rdtscp) {
-    uint64_t cycles = CYCLES_PER_NANOSECOND * read_clock(clock_page, CLOCK_MONOTONIC);
-    clock_page->readings_left--;
+    uint64_t cycles = read_counter(CYCLES_PER_NANOSECOND, counter_readings);
     at->rax = cycles & UINT32_MAX;
     at->rdx = cycles >> 32;
     if (is_rdtscp) at->rcx = 0;
