@@ -25,6 +25,9 @@ const OUTCOMES: readonly RegExp[] = [
 const NO_CONDITION = /^(0|false)$/;
 const MESSAGE_AS_CONDITION = /^(?:!|(?:0|false) && )"(.*)"$/;
 
+/** If a deferred function fails too, Go prints an error only by its type and its address or number. */
+const UNPRINTED_ERROR = /^panic: (\(\*?[\w./]*(err|Err)[\w.]*\) \(?0x[\da-f]+|syscall\.Errno\((5|28)\))/;
+
 const ONLY_STOPS =
   /\b(giving up|(cannot|can't|unable to) (continue|go on)|unrecoverable|shutting down|exiting|aborting)\b/i;
 const ASSERTS = /\b(assert(ion)?|invariant|check failed|unreachable code)\b|AssertionError/i;
@@ -54,6 +57,7 @@ export function isAssertion(words: string): boolean {
 
 /** Whether the words fit a program that stops because a call has failed, although they do not name the error. */
 export function fitsFailedCall(words: string): boolean {
+  if (UNPRINTED_ERROR.test(words)) return true;
   const check = FAILED_CHECK.exec(words)?.groups;
   if (check?.message && tellsOfFailedCall(check.message)) return true;
   if (check?.message?.trim() && NO_CONDITION.test(check.condition ?? '')) return false;

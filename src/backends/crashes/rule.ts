@@ -4,7 +4,7 @@ import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.j
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
-import { causesInPython, excerpt, type Panic, uncaughtInPython } from './find-panics.js';
+import { causesInPython, excerpt, isLastMessage, type Panic, uncaughtInPython } from './find-panics.js';
 import {
   fitsFailedCall,
   isAssertion,
@@ -84,6 +84,9 @@ const ENDS_ITSELF = /^it was killed by SIG(HUP|INT|KILL|TERM)$/;
 
 /** The lines with the exceptions that a panic wraps, or with the next panic of Go's deferred functions. */
 const WRAPPED = /^Caused by: |^\s+\[cause\]: |^\tpanic: /;
+
+/** How Go and Rust begin a panic. Their runtimes give up with other words, such as "fatal error". */
+const RAISED = /^panic: |\bpanic serving |\bpanicked at /;
 
 /** A handler of last resort logs its error within so many unindented lines of the exit. */
 const CLOSING_LINES = 3;
@@ -170,7 +173,7 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
 
 /**
  * A correct server may refuse to go on after a failed write or sync. What it says tells that from a bug on the way of
- * the error; how soon it ends does not.
+ * the error; how soon it ends does not. On a full disk it cannot go on, so there a panic needs no fitting words.
  */
 function stopsForDisk(crash: Crash, manner: Manner, { panic, before, log }: Incident, situation: Situation): boolean {
   const { disk, sinceFailedCallUs } = situation;
@@ -195,7 +198,13 @@ function stopsForDisk(crash: Crash, manner: Manner, { panic, before, log }: Inci
   if (disk === undefined && (sinceFailedCallUs ?? 0) > SHUTDOWN_US) return false;
   const closing = before.lines.filter((line) => /^\S/.test(line)).slice(-CLOSING_LINES);
   if (manner !== 'panic' && closing.some(isRuntimeError)) return false;
+  if (disk === 'full' && panic && isDeliberate(panic, log) && !own.some(isAssertion)) return true;
   return isWordless || [...own, ...earlier].some(fitsFailedCall);
+}
+
+/** Whether the program has called `panic`, or a logger that ends it. An uncaught exception may be an oversight. */
+function isDeliberate({ reason, line, isNamed }: Panic, log: readonly string[]): boolean {
+  return !isNamed && (RAISED.test(reason) || isLastMessage(log[line] ?? ''));
 }
 
 /** The reason, and the exceptions that it wraps. Other lines of the excerpt may tell of other things. */

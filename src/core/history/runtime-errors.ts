@@ -7,6 +7,8 @@ const RUNTIME_ERRORS: readonly RegExp[] = [
   // Go
   /\bruntime error: |DATA RACE|nil pointer dereference|entry in nil map|interface conversion: |(close of|send on) (closed|nil) channel/,
   /^(fatal error|panic): (concurrent map |stack overflow|sync: (negative|R?[uU]nlock of))/,
+  // If a deferred function fails too, Go prints the type of its error in place of "runtime error".
+  /^\s*panic: (\(\*?)?runtime\.\w*[eE]rror/,
   // Rust
   /on a `None` value|index out of bounds: |out of range for slice|slice index starts at|already (mutably )?borrowed/,
   /attempt to .*(with overflow|by zero|divisor of zero)|capacity overflow/,

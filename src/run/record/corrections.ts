@@ -239,6 +239,13 @@ const CORRECTIONS: readonly Correction[] = [
       facts.systemCalls !== undefined &&
       checks.some(({ checker, verdict }) => checker === CRASHES && verdict !== 'valid'),
   },
+  {
+    revision: 15,
+    what: 'which panics on a bad disk count as crashes',
+    affects: ({ counts, checks }) =>
+      ('disk-full' in counts.faults || 'disk-error' in counts.faults) &&
+      checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

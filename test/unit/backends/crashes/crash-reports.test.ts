@@ -158,6 +158,33 @@ describe('after a failed write or sync', () => {
   });
 });
 
+describe('an end that does not name the error of the disk', () => {
+  const unprinted = (value: string) => [
+    `panic: ${value}`,
+    '\tfatal error: sync: unlock of unlocked mutex',
+    ...GO_PANIC.slice(1),
+  ];
+
+  it.each([
+    [unprinted('(*fs.PathError) 0xc000096090'), 'bad-disk', 'bad-disk'],
+    [unprinted('syscall.Errno(28)'), 'bad-disk', 'bad-disk'],
+    [go('the batch is broken'), 'bad-disk', undefined],
+    [rust('main', 'called `Result::unwrap()` on an `Err` value: Poisoned'), 'bad-disk', undefined],
+    [fatal('the loop of Raft has ended'), 'bad-disk', undefined],
+    [unprinted('runtime.errorString("invalid memory address or nil pointer dereference")'), undefined, undefined],
+    [unprinted('runtime.errorString("integer divide by zero")'), undefined, undefined],
+    [unprinted('(runtime.boundsError) 0xc000096090'), undefined, undefined],
+    [unprinted('(*runtime.TypeAssertionError) 0xc000096090'), undefined, undefined],
+    [['fatal error: all goroutines are asleep - deadlock!', ...GO_PANIC.slice(1)], undefined, undefined],
+    [go('invariant broken: two votes'), undefined, undefined],
+    [rust('main', 'assertion `left == right` failed'), undefined, undefined],
+    [['Exception in thread "main" java.util.NoSuchElementException'], undefined, undefined],
+  ])('%j has the excuse %s on a full disk, %s after one failed call, and none otherwise', (log, ...excuses) => {
+    const situations = [{ disk: 'full' }, { sinceFailedCallUs: 10 }, {}] as const;
+    expect(situations.map((situation) => judgeEnd(2, log, situation).excuse)).toEqual([...excuses, undefined]);
+  });
+});
+
 describe('a handler of last resort on a full disk', () => {
   const FRAMES = ['\tat a.Log.append(Log.java:7)', '\t... 3 more'];
   const NULL = ['java.lang.NullPointerException: Cannot invoke "Log.append()"', ...FRAMES];
