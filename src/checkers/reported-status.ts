@@ -29,6 +29,9 @@ const DURABLE_AFTER_US = 1_000_000;
  */
 const STEADY_AFTER_US = 2_000_000;
 
+/** How many of a node's earlier terms are kept. */
+const KEPT_TERMS = 100;
+
 /** Maximum number of anomalies to list one by one. */
 const MAX_LISTED = 20;
 
@@ -72,9 +75,18 @@ interface Fall {
   readonly isBlank: boolean;
 }
 
+interface ReportedTerm {
+  readonly value: number;
+  readonly fromUs: Micros;
+  toUs: Micros;
+  led: boolean;
+}
+
 /** The latest reports of one node. */
 interface Reports {
-  term: { readonly value: number; readonly fromUs: Micros; toUs: Micros; led: boolean } | undefined;
+  term: ReportedTerm | undefined;
+  /** The terms that the same process reported before `term`, in rising order. */
+  earlierTerms: readonly ReportedTerm[];
   /**
    * A report of a lower term. It counts only once a second report confirms it, because a server that is starting may
    * not have read its disk yet.
@@ -516,14 +528,17 @@ class StatusChecker implements StatusJudge {
         return;
       }
       // The term was on disk if the node led in it, because a leader has counted its own vote. It was also on disk if
-      // the node reported it for long enough.
-      const wasDurable = !this.mayForget && (term.led || term.toUs - term.fromUs >= DURABLE_AFTER_US);
+      // the node reported it for long enough. That the latest term was too new does not excuse the loss of earlier ones.
+      const forgotten = [...reports.earlierTerms.filter((each) => each.value > value), term];
+      const [first = term] = forgotten;
+      const led = forgotten.some((each) => each.led);
+      const wasDurable = !this.mayForget && (led || term.toUs - first.fromUs >= DURABLE_AFTER_US);
       if (!restarted || wasDurable) {
         const name = this.words.term;
         const when = restarted ? ', after a restart' : '';
         const story = [
           `${node} went back from ${name} ${term.value} to ${lower.value} at ${showTime(lower.timeUs)}${when}`,
-          `From ${showTime(term.fromUs)} to ${showTime(term.toUs)}, ${node} reported ${name} ${term.value}.`,
+          `From ${showTime(first.fromUs)} to ${showTime(term.toUs)}, ${node} reported ${name} ${first.value}${first === term ? '' : ' or later'}.`,
           `A node keeps its ${name} on disk, because a node that forgets it can vote twice in one ${name}.`,
           ...(restarted ? [APPLIED_TERM] : []),
         ];
@@ -536,7 +551,7 @@ class StatusChecker implements StatusJudge {
           mayRestart: !wasDurable,
           restarted,
           isBlank: value === 0 && lacksLeader(reports, status),
-          ...(!term.led && { reported: term }),
+          ...(!led && { reported: { fromUs: first.fromUs, toUs: term.toUs } }),
         });
       } else if (!this.mayForget && (value > 0 || !lacksLeader(reports, status))) {
         const name = this.words.term;
@@ -544,11 +559,13 @@ class StatusChecker implements StatusJudge {
           `${node} had reported ${name} ${term.value}, and restarted in ${name} ${lower.value}`,
           `That is a violation only if the node had voted or answered in that ${name}.`,
         ];
-        const reported = { fromUs: term.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };
+        const reported = { fromUs: first.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };
         const lost = { node, story, reported, timeUs: lower.timeUs };
         if (this.lostTerms.push(lost) > 2 * MAX_LISTED) this.lostTerms.splice(MAX_LISTED, 1);
       }
     }
+    const hasRisen = term !== undefined && value > term.value && !reports.restarted;
+    reports.earlierTerms = hasRisen ? [...reports.earlierTerms, term].slice(-KEPT_TERMS) : [];
     reports.term = { value, fromUs: timeUs, toUs: timeUs, led: leads };
   }
 
@@ -619,6 +636,7 @@ class StatusChecker implements StatusJudge {
   private reportsOf(node: NodeId): Reports {
     const reports = getOrAdd(this.nodes, node, () => ({
       term: undefined,
+      earlierTerms: [],
       lower: undefined,
       progress: undefined,
       leadership: undefined,

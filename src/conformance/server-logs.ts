@@ -4,6 +4,7 @@ import type { DataFile, LogStep, LogSteps } from '../core/contracts/server-logs.
 import { type ServerLog, savedDataFile } from '../core/contracts/server-logs.js';
 import type { System } from '../core/contracts/system.js';
 import { type PartialTraceEvent, parseTraceLine, TRACE_FORMAT } from '../core/history/raft/schema.js';
+import type { Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -25,6 +26,8 @@ interface LogCheck {
   readonly files?: ReadonlyMap<NodeId, readonly DataFile[]>;
   /** Undefined if Assay did not change the members. */
   readonly memberChanges?: MemberChanges | undefined;
+  /** The run's faults. Default: none. */
+  readonly timeline?: Timeline;
 }
 
 /**
@@ -60,7 +63,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
         .map((node): PartialTraceEvent => ({ name: 'State', node, file: logFile(node), line: 0 })),
       ...steps.map((step) => eventOf(step, logs.get(step.node), system.name)),
     ];
-    return inGroup(judge(events, read, members, memberChanges), read.group);
+    return inGroup(judge(events, read, members, check), read.group);
   });
   const someGroupIs = (verdict: Verdict) => results.some((result) => result.verdict === verdict);
   const verdict = (['invalid', 'valid'] as const).find(someGroupIs) ?? 'unknown';
@@ -128,14 +131,15 @@ function sumOf(results: readonly CheckResult[]): Record<string, number | string>
 
 function judge(
   events: readonly PartialTraceEvent[],
-  { recorded }: LogSteps,
+  { recorded, forgetsTerms = false }: LogSteps,
   nodes: readonly NodeId[],
-  memberChanges: MemberChanges | undefined,
+  { memberChanges, timeline }: LogCheck,
 ): CheckResult {
   const survey = raftTraceSpecification.survey();
   for (const event of events) survey.note(event);
   const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
-  survey.finish({ header, hidesMessages: true, doubtful: [], inRunTime: true, memberChanges });
+  const mayForget = (node: NodeId): boolean => forgetsTerms || timeline?.had({ node, trait: 'loses-data' }) === true;
+  survey.finish({ header, hidesMessages: true, doubtful: [], inRunTime: true, memberChanges, mayForget });
   const checker = survey.partialChecker(nodes);
   for (const event of events) checker.observe(event);
   return checker.conclude(0);

@@ -24,9 +24,10 @@ class RaftTraceSurvey implements PartialTraceSurvey {
     this.observations.note(event);
   }
 
-  finish({ header, hidesMessages, doubtful, inRunTime = false, memberChanges }: TraceFileFacts): void {
+  finish({ header, hidesMessages, doubtful, inRunTime = false, memberChanges, mayForget }: TraceFileFacts): void {
     this.observations.otherMessages = hidesMessages;
     this.observations.inRunTime = inRunTime;
+    if (mayForget) this.observations.mayForget = mayForget;
     this.observations.finish(header, memberChanges);
     for (const node of doubtful) this.observations.distrust(node);
   }

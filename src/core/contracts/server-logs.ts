@@ -28,6 +28,8 @@ export interface LogSteps {
   readonly nodes?: readonly NodeId[];
   /** The kinds of steps that the logs record completely. Steps of other kinds may be missing. */
   readonly recorded: readonly Recorded[];
+  /** Whether by design a node may start without a term that it has led. That is then a warning. Default: false. */
+  readonly forgetsTerms?: boolean;
   /** The steps of each node in the order in which it took them. */
   readonly steps: Iterable<LogStep>;
 }

@@ -60,6 +60,8 @@ export interface TraceFileFacts {
   readonly doubtful: Iterable<NodeId>;
   /** Whether all times come from the run's one clock. If not, each node used its own. Default: false. */
   readonly inRunTime?: boolean;
+  /** Whether a fault or its design allows the node to restart without a term that it had stored. Default: never. */
+  readonly mayForget?: (node: NodeId) => boolean;
   /** Only for the trace of a run in which Assay changed the members. */
   readonly memberChanges?: MemberChanges | undefined;
 }

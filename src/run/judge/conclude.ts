@@ -22,7 +22,15 @@ export async function checkHistory(run: RunContext): Promise<CheckResult[]> {
   await run.keepingError(() => {
     const [logs, files] = [recorder.timeline.withoutCopied(run.logs), recorder.timeline.withoutCopied(run.dataFiles)];
     const memberChanges = run.members.changes;
-    const check = checkServerLogs({ system, systemOptions, nodes: runNodes(options), logs, files, memberChanges });
+    const check = checkServerLogs({
+      system,
+      systemOptions,
+      nodes: runNodes(options),
+      logs,
+      files,
+      memberChanges,
+      timeline: recorder.timeline,
+    });
     if (check) checks.push(check);
   });
   await run.keepingError(() => checks.push(...(run.cluster?.checks?.() ?? [])));

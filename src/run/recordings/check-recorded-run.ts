@@ -100,6 +100,7 @@ export async function checkRecordedRun(
     logs,
     files: timeline.withoutCopied(recordedDataFiles(folder, nodes)),
     memberChanges,
+    timeline,
   });
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));

@@ -44,6 +44,7 @@ export function readLogSteps(logs: ReadonlyMap<NodeId, readonly string[]>): LogS
       group,
       nodes,
       recorded: ['starts', 'roles', ...(isWhole ? (['votes'] as const) : [])],
+      forgetsTerms: true,
       steps: [...log].flatMap(([node, lines]) => stepsOf(node, lines, { nodes, names, votes })),
     };
   });

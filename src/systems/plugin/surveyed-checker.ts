@@ -8,6 +8,7 @@ import {
 } from '../../core/contracts/checker.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import { Ignored } from '../../core/history/ignored.js';
+import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { encodeTraceEvent } from '../../core/history/trace-codec.js';
 import { UnknownWords } from '../../core/history/trace-vocabulary.js';
@@ -24,7 +25,7 @@ export interface Survey {
    * Called after the last event. Returns the checkers if the trace is complete. Otherwise returns what it lacks, such
    * as "it has no event Execute".
    */
-  finish(): Checker[] | string;
+  finish(timeline: Timeline): Checker[] | string;
   /** Checks an incomplete trace as far as possible. Absent if the protocol has no such check. */
   checkPartial?(events: Iterable<NumberedEvent>): CheckResult;
 }
@@ -74,7 +75,9 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
     facts: { ...result.facts, [JUDGED_BY]: `The specification ${protocol} was executed.` },
   });
   async function judge(budgetMs: number): Promise<CheckResult> {
-    const checkers = survey.finish();
+    const timeline = new Timeline();
+    for (const fault of faults) timeline.observe(fault);
+    const checkers = survey.finish(timeline);
     if (typeof checkers === 'string') return checkPartial(checkers);
     for (const fault of faults) for (const each of checkers) each.afterFault?.(fault);
     const complete = await checkComplete(name, checkers, events(), budgetMs).catch((error) => {

@@ -61,7 +61,7 @@ export function raftSurvey(
       isOfEtcd = true;
       hidesMessages = true;
     },
-    finish() {
+    finish(timeline) {
       const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
       // A snapshot that is installed without a recorded message shows that the nodes do not record everything they
       // receive.
@@ -76,6 +76,7 @@ export function raftSurvey(
         doubtful: hidesSnapshots ? nodes : doubtful,
         inRunTime: true,
         memberChanges: memberChanges?.(),
+        mayForget: (node) => timeline.had({ node, trait: 'loses-data' }),
       });
       if (isOfEtcd)
         return 'the events of etcd-io/raft lack the terms and digests of entries, and include no Durable or Apply steps';

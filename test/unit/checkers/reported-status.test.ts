@@ -66,6 +66,20 @@ describe('reportedStatus', () => {
     expect(violations(...before, ...killed, ...twice(5))).toEqual([]);
   });
 
+  it('excuses the loss of a term that was too new to be stored, but not of the terms before it', () => {
+    const returnsIn = (term: number, earlier: RunEvent) =>
+      violations(
+        earlier,
+        status(4.9, 'n1', { term: 16 }),
+        ...killed,
+        ...[7, 8].map((second) => status(second, 'n1', { term })),
+      );
+    expect(returnsIn(15, status(1, 'n1', { term: 15 }))).toEqual([]);
+    expect(returnsIn(1, status(1, 'n1', { term: 15 }))).toEqual(['term-fell']);
+    expect(returnsIn(1, status(4.8, 'n1', { term: 15 }))).toEqual([]);
+    expect(returnsIn(1, status(4.8, 'n1', { term: 15, role: 'leader' }))).toEqual(['term-fell']);
+  });
+
   it('waits for a second report of a lower term: a server may not have read its disk before the first', () => {
     const before = [status(1, 'n1', { term: 5 }), status(3, 'n1', { term: 5 })];
     expect(violations(...before, ...killed, status(7, 'n1', { term: 0 }), status(7.3, 'n1', { term: 6 }))).toEqual([]);

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { CUT_OFF, checkServerLogs, SERVER_LOGS } from '../../../src/conformance/server-logs.js';
 import type { LogStep } from '../../../src/core/contracts/server-logs.js';
 import type { System } from '../../../src/core/contracts/system.js';
+import { Timeline } from '../../../src/core/history/timeline.js';
 import { AssayError } from '../../../src/core/kernel/errors.js';
 import { recordedDataFiles, recordedLogs } from '../../../src/run/recordings/recorded-logs.js';
 import etcd from '../../../src/systems/etcd.js';
@@ -30,6 +31,37 @@ describe('checkServerLogs', () => {
     expect(() => check(broken)).toThrow('system etcd threw in logSteps: no such line');
     expect(() => check(broken)).toThrow(AssayError);
   });
+
+  it.each([
+    ['kill', 'n1', false, 'invalid'],
+    ['disk-full', 'n2', false, 'invalid'],
+    ['disk-full', 'n1', false, 'valid'],
+    ['kill', 'n1', true, 'valid'],
+  ] as const)(
+    'after %s on %s, with forgetsTerms %s, a leadership that n1 forgets is %s',
+    (kind, node, forgetsTerms, verdict) => {
+      const steps = [
+        ['InitState', 0],
+        ['BecomeLeader', 15],
+        ['BecomeLeader', 16],
+        ['InitState', 1],
+      ].map(([name, term]) => ({ node: 'n1', line: 1, name, term }) as LogStep);
+      const system = { ...etcd, logSteps: () => ({ recorded: ['starts'] as const, steps, forgetsTerms }) };
+      const timeline = new Timeline();
+      const probe = { confirmed: true, detail: '' };
+      timeline.observe({
+        kind: 'fault',
+        timeUs: 1,
+        id: 1,
+        nemesis: '',
+        phase: 'inject',
+        fault: { kind, nodes: [node] },
+        probe,
+      });
+      const logs = new Map([['n1', LOG]]);
+      expect(checkServerLogs({ system, systemOptions: {}, nodes: ['n1'], logs, timeline })?.verdict).toBe(verdict);
+    },
+  );
 
   it('names the line of a malformed step', () => {
     const step = { node: 'n1', line: 1, name: 'BecomeLeader', term: -1 } as LogStep;

@@ -71,8 +71,8 @@ export function hasCampaigned(at: At): void {
 
 /**
  * Compares the node's term after a recorded restart with its term before. A lower term is legal only if the higher one
- * was not durable yet. If the trace records no syncs, that cannot be decided, so the step is listed as a possible
- * violation.
+ * was not durable yet. If neither a sync nor {@link noteStoredTerm} decides that, the step is listed as a possible
+ * violation. That needs no power failure: a kill can come between recording a term and writing it.
  */
 export function compareTermAfterStart(at: At): void {
   const { node, event } = at;
@@ -81,7 +81,30 @@ export function compareTermAfterStart(at: At): void {
   node.termBeforeStart = undefined;
   if (term >= before || NEEDS.syncs.isMet(at.observations)) return;
   const did = `was in term ${before} before a restart, and in term ${term} after the restart`;
-  at.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, by: LOST_WRITE, needs: NEEDS.syncs });
+  const rule = PARTIAL_RULES.termMonotonic;
+  const { storedTerm } = node;
+  if (term < storedTerm) node.storedTerm = 0;
+  if (term < storedTerm && !at.observations.mayForget(node.id)) {
+    at.findings.checked(rule);
+    const allowed = `to restart in term ${storedTerm} or later, because it had led that term, and so had stored it`;
+    contradict(at, { rule, did, allowed });
+  } else {
+    const by = term < storedTerm ? 'a loss of its stored state' : LOST_WRITE;
+    at.findings.excuse(node, event, { rule, did, by, needs: NEEDS.syncs });
+  }
+}
+
+/**
+ * Notes that a term must be on disk, because a leader that forgets its term can lead it twice. The election alone does
+ * not show that, since a sole voter may record it before its sync. A follower's acknowledgement or a later term does.
+ */
+export function noteStoredTerm({ node, event }: At): void {
+  const { lastLed } = node;
+  node.lastLed = node.newLeadership?.term ?? lastLed;
+  if (lastLed === undefined) return;
+  const message = event.name === 'Receive' ? event.message : undefined;
+  const isFollowed = message?.type === 'AppendEntriesResponse' && message.success && message.term === lastLed;
+  if (isFollowed || (termOf(node) ?? 0) > lastLed) node.storedTerm = lastLed;
 }
 
 /** Checks that a node which has stopped leading a term does not lead that term again (§5.2). */
@@ -386,8 +409,13 @@ export function hasVoted(at: At, vote: NodeId | null): void {
   node.lastVote = { term, candidate: vote };
   if (!isAllowed || lastVote?.term !== term || lastVote.candidate === vote) return;
   const did = `voted for ${lastVote.candidate} and then for ${vote} in term ${term}`;
-  if (node.restarted && NEEDS.syncs.isMet(at.observations)) return;
-  at.findings.excuse(node, event, { rule: PARTIAL_RULES.voteOnce, did, by: LOST_WRITE, needs: NEEDS.syncs });
+  const rule = PARTIAL_RULES.voteOnce;
+  if (observed.has('starts') && !lastVote.isBeforeStart) {
+    at.findings.checked(rule);
+    contradict(at, { rule, did, allowed: `to keep its vote for ${lastVote.candidate} throughout term ${term}` });
+  } else if (!node.restarted || !NEEDS.syncs.isMet(at.observations)) {
+    at.findings.excuse(node, event, { rule, did, by: LOST_WRITE, needs: NEEDS.syncs });
+  }
 }
 
 /**

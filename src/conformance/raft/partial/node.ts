@@ -57,7 +57,11 @@ export class PartialNode {
   /** The node's term before a recorded restart. Kept until the new process records its own term. */
   termBeforeStart: number | undefined;
   /** The node's last known vote. It is kept across recorded restarts. */
-  lastVote: { readonly term: number; readonly candidate: NodeId } | undefined;
+  lastVote: { readonly term: number; readonly candidate: NodeId; readonly isBeforeStart?: true } | undefined;
+  /** The latest term that the current process has led. */
+  lastLed: number | undefined;
+  /** The latest term in which the node has acted as leader, and which must therefore be on its disk. */
+  storedTerm = 0;
   /** Whether the current process has recorded a commit index above 0. */
   hasCommitted = false;
   /** Whether the node's trace includes the start of the current process. */
@@ -287,6 +291,7 @@ export class PartialNode {
     this.campaigned.clear();
     this.campaignedInUnknownTerm = false;
     this.led.clear();
+    this.lastLed = undefined;
     this.followed.clear();
     this.offered.clear();
     this.offeredSnapshot = -1;

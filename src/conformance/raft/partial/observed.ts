@@ -157,6 +157,8 @@ export class Observations {
   otherMessages = false;
   /** Whether the events' times are on the run's clock. */
   inRunTime = false;
+  /** Whether a fault or its design allows the node to restart without a term that it had stored. */
+  mayForget: (node: string) => boolean = () => false;
   /** Present if the network recorded the trace, and not the nodes. */
   network: TraceHeader['network'];
   unrecorded = new UnrecordedChanges();

@@ -18,6 +18,7 @@ import {
   isNoLeader,
   lead,
   leadsAgain,
+  noteStoredTerm,
   roleOf,
   showsTerm,
   termOf,
@@ -109,6 +110,7 @@ export class RaftPartial {
     node.isImpossible = contradiction !== undefined;
     this.step(at);
     compareTermAfterStart(at);
+    noteStoredTerm(at);
     // Report at most one violation per step.
     if (findings.violations.total > violations) return;
     if (contradiction === undefined) leadsAgain(at);

@@ -17,11 +17,13 @@ export function start(at: At, event: Recorded<'InitState'>): void {
     node.durable = null;
     node.termBeforeStart = undefined;
     node.lastVote = undefined;
+    node.storedTerm = 0;
   }
   const { durable } = node;
   node.started = true;
   node.restarted = node.eventNumber > 1;
   node.begin();
+  node.lastVote &&= { ...node.lastVote, isBeforeStart: true };
   node.termBeforeStart ??= Math.min(...node.states.map(({ term }) => term.from)) || undefined;
   const { term, votedFor, snapshotIndex, snapshotTerm, log } = event;
   const base = { index: snapshotIndex ?? 0, term: snapshotTerm };

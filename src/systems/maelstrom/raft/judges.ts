@@ -26,6 +26,6 @@ export function raftJudges(
     const { nodes, workload } = wires;
     const save: Wires['save'] = (file, line) => wires.save(file, line);
     const ofMessages = mapping === 'none' ? [] : [raftObserver({ nodes, mapping, save, durable, workload })];
-    return [...ofMessages, new OwnSteps(nodes, save)];
+    return [...ofMessages, new OwnSteps(nodes, save, durable)];
   };
 }

@@ -39,6 +39,7 @@ export class OwnSteps implements Observer {
   constructor(
     private readonly nodes: readonly NodeId[],
     save: Wires['save'],
+    private readonly isDurable: boolean,
   ) {
     this.file = new TraceFile(STEP_TRACE, { nodes }, save);
   }
@@ -77,7 +78,13 @@ export class OwnSteps implements Observer {
     }
     const survey = raftTraceSpecification.survey();
     for (const event of events) survey.note(event);
-    survey.finish({ header: file.header, hidesMessages: false, doubtful: [], inRunTime: true });
+    survey.finish({
+      header: file.header,
+      hidesMessages: false,
+      doubtful: [],
+      inRunTime: true,
+      mayForget: () => !this.isDurable,
+    });
     const checker = survey.partialChecker(nodes);
     for (const event of events) checker.observe(event);
     const { parts, ...result } = checker.conclude(0);

@@ -240,3 +240,31 @@ describe('raftPartial and restarts', () => {
       expect(brokenRules(judgePartial(snapshot(kind)))).toEqual(['TakeSnapshot']);
   });
 });
+
+describe('a restart before the sync', () => {
+  const start = at('a', 'InitState');
+  const leads = (term: number) => at('a', 'BecomeLeader', { term });
+  const inTerm = (term: number, votedFor?: string) => state('a', { term, votedFor });
+  const acknowledged = receive('a', 'b', 'AppendEntriesResponse', { term: 16, success: true });
+  const termless = at('a', 'BecomeFollower');
+
+  it.each<[string, string[], TraceLine[]]>([
+    ['explains the loss of a term that was just won', [], [leads(15), leads(16), start, inTerm(15)]],
+    ['explains the loss of terms that were only seen', [], [inTerm(15), inTerm(16), start, inTerm(1)]],
+    ['does not explain the loss of an earlier leadership', ['TermMonotonic'], [leads(15), leads(16), start, inTerm(1)]],
+    [
+      'does not explain the loss of a term with followers',
+      ['TermMonotonic'],
+      [leads(16), acknowledged, start, inTerm(15)],
+    ],
+    [
+      'is not needed after a wipe',
+      [],
+      [leads(15), leads(16), { ...start, joinedIndex: 4 }, inTerm(2), start, inTerm(1)],
+    ],
+    ['explains a second vote after it', [], [inTerm(2, 'b'), start, inTerm(2, 'c')]],
+    ['does not explain two votes of one process', ['VoteOnce'], [start, inTerm(2, 'b'), termless, inTerm(2, 'c')]],
+  ])('%s', (_, rules, lines) => {
+    expect(brokenRules(judgePartial([recorded('starts'), start, ...lines]))).toEqual(rules);
+  });
+});
