@@ -22,19 +22,24 @@ export interface ConnectedClientOptions<Connection> {
   close?(connection: Connection): unknown;
   /**
    * The errors of `invoke` after which the operation definitely had no effect and never will, such as "not the leader".
-   * The next node is then tried. Default: none.
+   * The connection is then closed, and the next node is tried. Default: none.
    *
    * If an operation sends a second request after a first one that had an effect, wrap the second in `attempt(…)`. A
    * refusal of the second request does not undo the first.
    */
   readonly surelyNot?: SurelyNot<[operation: Operation]>;
+  /**
+   * Like `surelyNot`, but the connection stays open, so that a search for the leader needs no new handshakes. List only
+   * answers of the server that leave the connection usable, with no open transaction. Default: none.
+   */
+  readonly refusals?: SurelyNot<[operation: Operation]>;
 }
 
 /**
  * A client for servers that hold a connection. It stays with one node as long as that answers.
  *
- * - If a node cannot be reached, or refuses with an error in `surelyNot`, the operation goes to the next node. It fails once
- *   all have been tried.
+ * - If a node cannot be reached, or refuses with an error in `refusals` or `surelyNot`, the operation goes to the next
+ *   node. It fails once all have been tried.
  * - After any other error, and without an answer by the operation's time limit, the outcome is `info`. A read changes
  *   nothing, so it goes to the next node instead. It fails if no node answers it.
  * - For two seconds, clients avoid a node that did not answer, unless there is no other.
@@ -54,14 +59,14 @@ export interface ConnectedClientOptions<Connection> {
  *       return outcomes.ok();
  *     },
  *     close: (redis) => redis.disconnect(),
- *     surelyNot: ['READONLY', 'LOADING'],
+ *     refusals: ['READONLY', 'LOADING'],
  *   }),
  */
 export function connectedClient<Connection>(
   context: ClientContext<unknown>,
   options: ConnectedClientOptions<Connection>,
 ): Client {
-  warnOfUnknownOptions(context, 'connectedClient', options, ['connect', 'invoke', 'close', 'surelyNot']);
+  warnOfUnknownOptions(context, 'connectedClient', options, ['connect', 'invoke', 'close', 'surelyNot', 'refusals']);
   const connections = new Connections(context.clock, options);
   return {
     ...failoverClient(context, (node, operation, deadlines) => connections.ask(node, operation, deadlines)),
@@ -69,9 +74,11 @@ export function connectedClient<Connection>(
   };
 }
 
-/** One client's connection. There is at most one at a time. */
+/** One client's connections. It has several only while nodes refuse, because an unused one may break unnoticed. */
 class Connections<Connection> {
   private current: { readonly node: NodeId; readonly connection: Connection } | undefined;
+  /** The connections whose last answer was a refusal. */
+  private readonly refused = new Map<NodeId, Connection>();
   private isClosed = false;
 
   constructor(
@@ -90,22 +97,34 @@ class Connections<Connection> {
     try {
       const untilUs = isRead(operation) ? deadlines.repeatableUs : deadlines.operationUs;
       const outcome = await within(clock, untilUs, () => options.invoke(connection, operation, node));
+      this.closeRefused();
       return { kind: 'answered', outcome };
     } catch (error) {
-      this.disconnect();
-      const refused = !(error instanceof NoAnswer) && isSurelyNot(options.surelyNot ?? [], error, operation);
-      return { kind: refused ? 'elsewhere' : 'unknown', error: errorText(error) };
+      const isAmong = (errors: SurelyNot<[Operation]> = []): boolean =>
+        !(error instanceof NoAnswer) && isSurelyNot(errors, error, operation);
+      const isRefusal = isAmong(options.refusals);
+      if (isRefusal && this.current?.node === node) {
+        this.refused.set(node, this.current.connection);
+        this.current = undefined;
+      } else this.disconnect();
+      return { kind: isRefusal || isAmong(options.surelyNot) ? 'elsewhere' : 'unknown', error: errorText(error) };
     }
   }
 
   close(): void {
     this.isClosed = true;
     this.disconnect();
+    this.closeRefused();
   }
 
   private async connectionTo(node: NodeId, untilUs: Micros): Promise<Connection> {
     if (this.current?.node === node) return this.current.connection;
     this.disconnect();
+    if (this.refused.has(node)) {
+      this.current = { node, connection: this.refused.get(node) as Connection };
+      this.refused.delete(node);
+      return this.current.connection;
+    }
     const connection = await within(
       this.clock,
       untilUs,
@@ -125,6 +144,11 @@ class Connections<Connection> {
     const { current } = this;
     this.current = undefined;
     if (current) this.closeOne(current.connection);
+  }
+
+  private closeRefused(): void {
+    for (const connection of this.refused.values()) this.closeOne(connection);
+    this.refused.clear();
   }
 
   /** Does not wait until the connection is closed: a library may wait for a server that no longer answers. */

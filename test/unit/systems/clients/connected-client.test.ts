@@ -32,7 +32,7 @@ async function cluster(...modes: Mode[]) {
   }
   const requests = { request: () => Promise.reject(new Error('not over HTTP')) };
   const addresses: Record<string, { host: string; port: number }> = {};
-  const newClient = (seed = 1, timeoutMs = 1000, home?: string) => {
+  const newClient = (seed = 1, timeoutMs = 1000, home?: string, list: 'surelyNot' | 'refusals' = 'surelyNot') => {
     const address = (node: string) => {
       const found = addresses[node] ?? nodes[node]?.address;
       if (!found) throw new Error(`no node ${node}`);
@@ -57,7 +57,7 @@ async function cluster(...modes: Mode[]) {
         return outcomes.ok();
       },
       close: (connection) => connection.close(),
-      surelyNot: ['not the leader'],
+      [list]: ['not the leader'],
     });
     clients.push(client);
     return client;
@@ -102,6 +102,28 @@ describe('a connected client', () => {
     expect(await newClient().invoke(write(1))).toMatchObject({ type: 'fail' });
     expect(nodes.map(({ connections }) => connections)).toEqual([1, 1, 1]);
     expect(executed()).toEqual([]);
+  });
+
+  it.each([
+    ['refusals', 1],
+    ['surelyNot', 4],
+  ] as const)('connects to a node that gives four errors in %s %i times', async (list, times) => {
+    const { nodes, newClient } = await cluster('follower', 'follower');
+    const client = newClient(1, 60_000, undefined, list);
+    for (const value of [1, 2, 3, 4]) expect(await client.invoke(write(value))).toMatchObject({ type: 'fail' });
+    expect(nodes.map(({ connections }) => connections)).toEqual([times, times]);
+    client.close?.();
+    await until(() => nodes.every(({ open }) => open === 0));
+  });
+
+  it('uses a kept connection once its node serves, and closes the others', async () => {
+    const { nodes, newClient } = await cluster('follower', 'follower');
+    const client = newClient(1, 60_000, undefined, 'refusals');
+    await client.invoke(write(1));
+    for (const node of nodes) node.mode = 'serves';
+    expect(await client.invoke(write(2))).toMatchObject({ type: 'ok' });
+    expect(nodes.map(({ connections }) => connections)).toEqual([1, 1]);
+    await until(() => nodes.filter(({ open }) => open > 0).length === 1);
   });
 
   it('fails if nothing listens', async () => {
