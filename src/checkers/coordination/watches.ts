@@ -138,7 +138,10 @@ class WatchedEventsChecker extends StepChecker {
     const wrong = [...(known?.items ?? [])].find(([item, value]) => items.get(item) !== value);
     if (known && wrong) {
       const { kind, title } = wrongEvent(revision, ...wrong);
-      this.report(kind, title, known.source, [step]);
+      if (known.isAcknowledged) {
+        const shared = `got revision ${revision}, but so did another update, by process ${known.source.invoke.process}`;
+        this.report(kind, shared, step, [known.source], ['Two updates must not get the same revision.']);
+      } else this.report(kind, title, known.source, [step]);
     }
     topic.changes.set(revision, { items, source: step, isAcknowledged: true });
   }
@@ -241,7 +244,8 @@ class WatchedEventsChecker extends StepChecker {
 
   protected titleOf(what: string, { invoke, completion }: Step): string {
     const { process, key = 'the topic' } = invoke;
-    return `process ${process}, which watched ${key} until ${showTime(completion.timeUs)}, ${what}`;
+    const did = invoke.f === 'publish' ? `updated ${key} at` : `watched ${key} until`;
+    return `process ${process}, which ${did} ${showTime(completion.timeUs)}, ${what}`;
   }
 }
 

@@ -21,20 +21,34 @@ export function describeCycle(
 ) {
   const names = new TransactionNames(log);
   const members = steps.map(({ from }) => from);
-  const title = titleOf(
-    members.slice(0, MAX_NAMED).map((member) => names.of(member)),
-    members.length,
-  );
+  const title = `${outsideRead(log, names, steps)}${titleOf(names, members)}`;
   for (const member of members) names.short(member);
   const reasons = steps.map((step) => `${reasonFor(names, step)}.`);
   const conclusion = 'No order of these transactions satisfies all of these constraints.';
   return { title, story: [...names.operations(), ...reasons, conclusion], transactions: members };
 }
 
-function titleOf(named: readonly string[], size: number): string {
+/** The start of a title, if the cycle rests on the read of a transaction that is not on it. Otherwise empty. */
+function outsideRead(log: TransactionLog, names: TransactionNames, steps: readonly Step[]): string {
+  for (const step of steps) {
+    const isInferred = (step.kind & RW) !== 0 && (step.kind & (PROCESS | REALTIME)) !== 0;
+    const proof = log.model === 'rw-register' && isInferred ? proofOfOrder(log, step) : undefined;
+    if (!proof || steps.some(({ from }) => from === proof.late.transaction)) continue;
+    const { early, late } = proof;
+    return `${names.of(late.transaction)} read ${log.key(step.key).name} = ${late.value} after ${names.of(early.transaction)} had ${early.isWrite ? 'written' : 'read'} ${early.value}, so `;
+  }
+  return '';
+}
+
+function titleOf(names: TransactionNames, members: readonly number[]): string {
+  const size = members.length;
+  const named = members.slice(0, MAX_NAMED).map((member) => names.of(member));
+  const [first, second] = members.slice(0, 2).map((member) => names.short(member));
   const all = size > named.length ? [...named, `${size - named.length} more transactions`] : named;
   const cycle =
-    size === 2 ? 'T1 must come before T2, and T2 before T1' : 'each must come before the next, and the last before T1';
+    size === 2
+      ? `${first} must come before ${second}, and ${second} before ${first}`
+      : `each must come before the next, and the last before ${first}`;
   return `no order of ${all.slice(0, -1).join(', ')} and ${all.at(-1)} is possible: ${cycle}`;
 }
 
@@ -117,6 +131,30 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
  * it.
  */
 function versionSentence(log: TransactionLog, names: TransactionNames, step: Step, key: string): string {
+  const [from, to] = [names.short(step.from), names.short(step.to)];
+  const proof = proofOfOrder(log, step);
+  if (!proof) return `the value that ${from} read from ${key} or wrote to it is older than the value that ${to} wrote`;
+  const { own, early, late } = proof;
+  const did = ({ transaction, isWrite }: Access): string => `${names.short(transaction)} ${isWrite ? 'wrote' : 'read'}`;
+  const shared = early.transaction === step.from ? '' : `${did(own)} ${key} = ${own.value}, and `;
+  const source = late.transaction === step.to ? '' : `, which ${to} had written`;
+  return `${shared}${names.short(early.transaction)} had ${early.isWrite ? 'written' : 'read'} ${key} = ${early.value} before ${did(late)} ${late.value}${source}`;
+}
+
+/** A transaction's read or write of one value. */
+interface Access {
+  readonly transaction: number;
+  readonly value: string;
+  readonly isWrite: boolean;
+}
+
+/** `early` met the same value as the step's first transaction (`own`), before `late` met that of its second. */
+function proofOfOrder(log: TransactionLog, step: Step): Record<'own' | 'early' | 'late', Access> | undefined {
+  const access = (transaction: number, version: number = INITIAL): Access => ({
+    transaction,
+    value: showValue(version === INITIAL ? log.key(step.key).initial : log.versionValues[version]),
+    isWrite: writesOf(log, transaction, step.key).includes(version),
+  });
   const isBefore = (one: number, other: number) =>
     (step.kind & REALTIME) === 0
       ? log.process(one) === log.process(other) && ranBefore(log, one, other)
@@ -130,15 +168,9 @@ function versionSentence(log: TransactionLog, names: TransactionNames, step: Ste
     const other = late.find((each) => isBefore(one, each));
     if (other === undefined) continue;
     const state = statesOf(log, one, step.key).at(-1);
-    const value = (version: number | undefined) => showValue(log.versionValues[version ?? -1]);
-    const did = (transaction: number, version: number | undefined) =>
-      writesOf(log, transaction, step.key).includes(version ?? -1) ? 'written' : 'read';
-    const shared = one === step.from ? '' : `${names.short(step.from)} read ${key} = ${value(state)}, and `;
-    const source = other === step.to ? '' : `, which ${names.short(step.to)} had written`;
-    const met = did(other, written) === 'written' ? 'wrote' : 'read';
-    return `${shared}${names.short(one)} had ${did(one, state)} ${key} = ${value(state)} before ${names.short(other)} ${met} ${value(written)}${source}`;
+    return { own: access(step.from, state), early: access(one, state), late: access(other, written) };
   }
-  return `the value that ${names.short(step.from)} read from ${key} is older than the value that ${names.short(step.to)} wrote`;
+  return undefined;
 }
 
 /** The first and the last version of the key that the transaction read or wrote. `INITIAL` is the initial value. */

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { leasedLocks } from '../../../../src/checkers/coordination/locks.js';
+import { watchedEvents } from '../../../../src/checkers/coordination/watches.js';
 import type { Workload } from '../../../../src/core/contracts/workload.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import lock from '../../../../workloads/lock.js';
@@ -91,4 +92,16 @@ describe('a client that stands still for longer than its lease', () => {
     const { result } = simulateRun(lock, 1, { options: { hold: 500 }, isCalm: true });
     expect(result.verdict).toBe('valid');
   });
+});
+
+it('two updates with one revision are told as updates, not as a watch', async () => {
+  const checker = watchedEvents();
+  for (const process of [1, 2]) {
+    const common = { timeUs: process * 1e6, process, f: 'publish', key: 't' };
+    checker.observe({ ...common, kind: 'invoke', value: { a: process } });
+    checker.observe({ ...common, kind: 'ok', value: { revision: 7, changed: ['a'] } });
+  }
+  expect((await checker.conclude(0)).anomalies.map(({ title }) => title)).toEqual([
+    'process 2, which updated t at 2.000 s, got revision 7, but so did another update, by process 1',
+  ]);
 });

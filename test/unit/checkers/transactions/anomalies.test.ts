@@ -524,3 +524,19 @@ describe('uncertain facts lead to no anomaly', () => {
     }
   });
 });
+
+it('a cycle of two writes leads with the late read that it rests on, and calls no write a read', () => {
+  const history = [
+    ok(0, 0, 1, write('k', 1)),
+    ok(0, 1000, 1001, write('k', 2)),
+    ok(1, 2000, 2001, get('k', 2)),
+    ok(1, 60_000, 60_001, get('k', 1)),
+  ];
+  const [anomaly] = checkTransactions(history, { model: 'rw-register' }).anomalies;
+  expect(anomaly?.title).toMatch(
+    /^T1 \(p1, 60.000–60.001 s\) read k = 1 after T2 .* had read 2, so no order .*: T3 must come before T4, and T4 before T3$/,
+  );
+  expect(anomaly?.story).toContain(
+    'T4 wrote k = 2, and T2 had read k = 2 before T1 read 1, which T3 had written: T4 must come before T3.',
+  );
+});
