@@ -84,6 +84,12 @@ describe('--bin, for an adapter without such an option', () => {
   });
 });
 
+inTurn(it)('the doctor suggests a hunt of the cluster that it has tried', async () => {
+  const flags = '--backend sim --nodes 3 --start-timeout 20000ms';
+  const { stdout } = await project().assay('doctor', 'raft', ...flags.split(' '));
+  expect(stdout).toContain(`assay hunt raft ${flags}`);
+});
+
 inTurn(it)('the doctor keeps the steps in which a cluster stuck, and `debug` repeats them', async () => {
   const { assay } = project();
   const doctor = await assay('doctor', 'store', '--bin', 'sticks.cjs');

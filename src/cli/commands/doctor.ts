@@ -70,18 +70,20 @@ export function addDoctor(program: Command, session: Session): void {
 }
 
 async function tryAdapter(name: string, flags: DoctorFlags, command: Command, session: Session): Promise<void> {
-  const [{ loadPlugins }, { find }, { givenSystemOptions }, { examineAdapter }, { systemWords }] = await Promise.all([
-    import('../load-plugins.js'),
-    import('../../run/catalogue/catalogue.js'),
-    import('../flags/system-flags.js'),
-    import('../../run/doctor/examine-adapter.js'),
-    import('../../run/record/replay-command.js'),
-  ]);
+  const [{ loadPlugins }, { find }, { givenSystemOptions }, { examineAdapter }, { ownFlagName, systemWords }] =
+    await Promise.all([
+      import('../load-plugins.js'),
+      import('../../run/catalogue/catalogue.js'),
+      import('../flags/system-flags.js'),
+      import('../../run/doctor/examine-adapter.js'),
+      import('../../run/record/replay-command.js'),
+    ]);
   const catalogue = await loadPlugins(session);
+  const system = find('system', name, catalogue.systems);
   const { backend, nodes, startTimeout, recovery } = flags;
   const given = {
     system: name,
-    systemOptions: givenSystemOptions(command, find('system', name, catalogue.systems)),
+    systemOptions: givenSystemOptions(command, system),
     ...(backend && { backend }),
     ...(nodes && { nodes }),
     ...(startTimeout && { startTimeoutMs: startTimeout }),
@@ -96,7 +98,10 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
       }),
     ),
   );
-  const { sentence, exitCode } = conclusionOf(systemWords(given), steps);
+  const ofHunt = Object.entries({ backend, nodes, 'start-timeout': startTimeout && `${startTimeout}ms` }).flatMap(
+    ([flag, value]) => (value ? `--${ownFlagName(flag, system)} ${value}` : []),
+  );
+  const { sentence, exitCode } = conclusionOf([systemWords(given), ...ofHunt].join(' '), steps);
   session.print();
   session.print(sentence);
   session.printJson({ system: name, ok: exitCode === EXIT.valid, steps });
