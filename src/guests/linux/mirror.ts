@@ -94,6 +94,8 @@ export class Mirror {
       }
       case 'fileResize':
         return void this.file(report.file).truncate(report.size);
+      case 'fileZero':
+        return void this.file(report.file).zero(report.offset, report.length);
       case 'fileStored':
         return void this.file(report.file).absorb(report.offset, report.bytes);
       case 'fileSync':
@@ -107,7 +109,8 @@ export class Mirror {
           this.pathOf(report.fromFolder, report.fromName),
           this.pathOf(report.toFolder, report.toName),
         ];
-        return void this.filesOf(report.toFolder).rename(from, to);
+        const files = this.filesOf(report.toFolder);
+        return void (report.isExchange ? files.exchange(from, to) : files.rename(from, to));
       }
       case 'fileRemove': {
         const [files, path] = [this.filesOf(report.folder), this.pathOf(report.folder, report.name)];

@@ -18,7 +18,7 @@ const NEW_PACE = 10;
 /** The first revision in which machines get Assay's libvoidstar.so, and a program for `$ANTITHESIS_STOP_FAULTS`. */
 const SDK_TOOLS = 12;
 
-/** The first revision in which Linux has /dev/sysgenid. */
+/** The first revision in which Linux has /dev/sysgenid, hole punching, zeroed ranges and `RENAME_EXCHANGE`. */
 const NEWER_LINUX = 15;
 
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
@@ -245,6 +245,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ counts, checks }) =>
       ('disk-full' in counts.faults || 'disk-error' in counts.faults) &&
       checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
+  },
+  {
+    revision: NEWER_LINUX,
+    what: 'hole punching, zeroed ranges and `RENAME_EXCHANGE`',
+    affects: ({ facts, options }) => /fallocate|renameat2/.test(`${facts.refused}`) && !keepsOlderLinux(options),
   },
 ];
 

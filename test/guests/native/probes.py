@@ -95,6 +95,24 @@ def reserve(when):
         print(outcome(os.write, file, bytes(2 * BLOCK)), outcome(os.write, file, b"x"))
 
 
+def holes(when):
+    """Zeroes parts of a file, and swaps it with a folder. `later` only looks."""
+    if when != "later":
+        os.mkdir("b")
+        file = os.open("a", os.O_RDWR | os.O_CREAT)
+        os.write(file, b"abcdefgh")
+        mapped = mmap.mmap(file, 8)
+        os.sync()
+        keep_size, punch, zero, here, exchange = 1, 2, 16, -100, 2
+        for mode, offset, length in (punch | keep_size, 1, 3), (zero | keep_size, 7, 9), (zero, 6, 4):
+            libc.fallocate(file, mode, ctypes.c_long(offset), ctypes.c_long(length))
+        mapped[2:3] = b"c"
+        libc.renameat2(here, b"a", here, b"b", exchange)
+    if when == "synced":
+        os.sync()
+    print(*("folder" if os.path.isdir(name) else read(name).replace("\0", ".") for name in "ab"))
+
+
 def generation():
     """Maps the machine's generation as aws-lc does."""
     print(len(mmap.mmap(os.open("/dev/sysgenid", os.O_RDONLY), 4, prot=mmap.PROT_READ).read()))

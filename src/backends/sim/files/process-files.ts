@@ -155,6 +155,15 @@ export class ProcessFiles implements Files {
     if (target.inode && inode.kind === 'file') inode.replacedAt = number;
   }
 
+  /** Swaps two files or folders in one step. Neither may lie inside the other. */
+  exchange(from: string, to: string): void {
+    const [source, target] = [this.existing(from), this.existing(to)];
+    this.name('rename', to, [
+      { ...source, inode: target.inode },
+      { ...target, inode: source.inode },
+    ]);
+  }
+
   private existing(path: string): Naming & { readonly inode: Inode } {
     const { inode, folder, name } = this.context.disk.system.locate(path);
     if (!inode) throw new SystemError('ENOENT');
@@ -249,6 +258,12 @@ export class Opened implements OpenFile {
     inode.mode = mode;
     inode.attributes = attributes;
     if (!this.context.isFinal) this.context.time.undoIfKilled(() => Object.assign(inode, before));
+  }
+
+  /** Overwrites a range with zeros, as far as the file has content there. That needs no room. */
+  zero(offset: number, length: number): void {
+    const count = Math.min(length, this.file(offset).current.written.length - offset);
+    if (count > 0) this.change('write', { offset, bytes: new Uint8Array(count) });
   }
 
   truncate(size: number): void {

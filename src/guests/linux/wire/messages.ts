@@ -280,10 +280,12 @@ export const EFFECTS = {
   fileCreate: { folder: 'number', name: 'text', mode: 'number', target: 'bytes' },
   fileLink: { file: 'number', folder: 'number', name: 'text' },
   fileRemove: { folder: 'number', name: 'text' },
-  fileRename: { fromFolder: 'number', fromName: 'text', toFolder: 'number', toName: 'text' },
+  fileRename: { fromFolder: 'number', fromName: 'text', toFolder: 'number', toName: 'text', isExchange: 'flag' },
   fileAttributes: { file: 'number', ...ATTRIBUTES },
   fileWrite: { file: 'number', offset: 'number', bytes: 'bytes' },
   fileResize: { file: 'number', size: 'number' },
+  /** A hole or a zeroed range. The size stays. */
+  fileZero: { file: 'number', offset: 'number', length: 'number' },
   /** Bytes that were stored through a mapping. */
   fileStored: { file: 'number', offset: 'number', bytes: 'bytes' },
   /** The file 0 stands for all files, and the length 0 for a whole file. Each is followed by one `synced`. */

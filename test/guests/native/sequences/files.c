@@ -79,8 +79,10 @@ void step_on_file(void) {
       show(ftruncate(number, offset), "ftruncate(%d, %ld)", number, offset);
       break;
     case 5:
+      // Left out: zeroed ranges, which tmpfs lacks.
+      if (choice == 2) choice = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
       // File systems differ in whether this sets the file's time.
-      if (show(fallocate(number, choice & 1, offset, length), "fallocate(%d, %d, %ld, %zu)", number, choice & 1, offset,
+      if (show(fallocate(number, choice, offset, length), "fallocate(%d, %d, %ld, %zu)", number, choice, offset,
                length) == 0)
         futimens(number, NULL);
       break;
@@ -149,7 +151,8 @@ void step_on_name(void) {
       break;
     case 2:
     case 3:
-      show(choice ? rename(path, other) : renameat2(AT_FDCWD, path, AT_FDCWD, other, RENAME_NOREPLACE),
+      show(choice == 1 ? rename(path, other)
+                       : renameat2(AT_FDCWD, path, AT_FDCWD, other, choice ? RENAME_EXCHANGE : RENAME_NOREPLACE),
            "rename(%s, %s, %d)", path, other, choice);
       break;
     case 4:

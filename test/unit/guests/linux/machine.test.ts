@@ -80,6 +80,17 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(await probe(guests, guests.n1, 'reserve later')).toEqual(['8192 ENOSPC']);
     }));
 
+  it.each([
+    ['synced', 'folder a.c.ef....'],
+    ['unsynced', 'abcdefgh folder'],
+  ])('punches holes, zeroes ranges and swaps names; %s, a power failure leaves "%s"', (when, left) =>
+    withGuests(1, async (guests) => {
+      expect(await probe(guests, guests.n1, `holes ${when}`)).toEqual(['folder a.c.ef....']);
+      guests.n1.losePower(['unsynced', 'names']);
+      expect(await probe(guests, guests.n1, 'holes later')).toEqual([left]);
+    }),
+  );
+
   it('has the device that spares aws-lc its measurements of jitter', async () => {
     expect(await once('generation')).toEqual(['4']);
   });

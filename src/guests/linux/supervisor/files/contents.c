@@ -6,6 +6,8 @@
 // What O_DIRECT asks of offsets, lengths and buffers.
 #define SECTOR_BYTES 512
 
+#define PUNCH (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)
+
 // Otherwise the simulator cannot refuse the change, and need not be asked.
 static bool may_lack_room(const Inode *inode, off_t size) {
   return size > MOST_FILE_BYTES || (disk_faults.is_full && is_on_disk(inode));
@@ -127,16 +129,12 @@ HANDLER(truncate, Address path_at, off_t size) {
 }
 
 // Nothing is allocated, because that would be real memory. But the room is there, also once the disk is full.
-HANDLER(fallocate, int number, int mode, off_t offset, off_t length) {
-  Descriptor file = borrow(thread, number);
-  if (!is_writable_file(&file) || offset < 0 || length <= 0) return PASS;
-  if (mode & ~FALLOC_FL_KEEP_SIZE) return refuse(EOPNOTSUPP, "fallocate with the mode %d", mode);
-  Inode *inode = inode_of(&file.status);
-  off_t end = later(offset, length);
-  if (end <= file.status.st_size) return 0;
-  if (!(mode & FALLOC_FL_KEEP_SIZE)) {
+static long reserve_room(const Thread *thread, const Descriptor *file, off_t end, bool keeps_size) {
+  Inode *inode = inode_of(&file->status);
+  if (end <= file->status.st_size) return 0;
+  if (!keeps_size) {
     off_t reserved = inode->reserved;
-    long error = resize(thread, file.copy, &file.status, end);
+    long error = resize(thread, file->copy, &file->status, end);
     if (reserved <= end || error) return error;
     end = reserved;
   } else if (end > inode->reserved && disk_faults.is_full && is_on_disk(inode)) {
@@ -145,4 +143,32 @@ HANDLER(fallocate, int number, int mode, off_t offset, off_t length) {
   inode->reserved = greatest(inode->reserved, end);
   note_change(inode);
   return 0;
+}
+
+static long zero_range(Thread *thread, const Descriptor *file, off_t offset, off_t end) {
+  Inode *inode = inode_of(&file->status);
+  off_t length = least(end, file->status.st_size) - offset;
+  if (length > 0) {
+    // The simulator can undo a change only while it is the last.
+    report_stores(inode, (Scope){.offset = offset, .length = length});
+    TELL(FileZero, .file = inode->file, .offset = offset, .length = length);
+    MUST(fallocate(file->copy, PUNCH, offset, length));
+    note_zeroed(inode, offset, length);
+  }
+  note_modification(inode);
+  if (file->flags & O_DSYNC)
+    start_sync(thread, inode, (Scope){.offset = offset, .length = least(end - offset, MOST_FILE_BYTES)});
+  return await_syncs(thread, 0);
+}
+
+HANDLER(fallocate, int number, int mode, off_t offset, off_t length) {
+  Descriptor file = borrow(thread, number);
+  if (!is_writable_file(&file) || offset < 0 || length <= 0) return PASS;
+  int action = mode & ~FALLOC_FL_KEEP_SIZE;
+  // Linux zeroes no range in /dev/shm either.
+  bool zeroes = mode == PUNCH || (action == FALLOC_FL_ZERO_RANGE && is_on_disk(inode_of(&file.status)));
+  if (action && (!zeroes || is_older_linux)) return refuse(EOPNOTSUPP, "fallocate with the mode %d", mode);
+  off_t end = later(offset, length);
+  long error = mode == PUNCH ? 0 : reserve_room(thread, &file, end, mode & FALLOC_FL_KEEP_SIZE);
+  return error || !zeroes ? error : zero_range(thread, &file, offset, end);
 }

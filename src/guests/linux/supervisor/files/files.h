@@ -161,6 +161,7 @@ void report_stores(Inode *inode, Scope scope);
 void report_all_stores(void);
 // The simulator already knows these changes.
 void note_written(const Inode *inode, off_t offset, const char *bytes, size_t length);
+void note_zeroed(const Inode *inode, off_t offset, off_t length);
 void note_cut(const Inode *inode, off_t size);
 
 // volumes.c

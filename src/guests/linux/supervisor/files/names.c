@@ -74,16 +74,17 @@ HANDLER(unlinkat, int folder, Address path) {
 HANDLER(renameat2, int from_folder, Address from_path, int to_folder, Address to_path, unsigned flags) {
   Place from;
   Place to;
-  if (flags & ~RENAME_NOREPLACE) return refuse(EINVAL, "renameat2 with the flags %u", flags);
+  bool is_exchange = flags & RENAME_EXCHANGE && !is_older_linux;
+  if (flags & ~RENAME_NOREPLACE && !is_exchange) return refuse(EINVAL, "renameat2 with the flags %u", flags);
   locate(thread, from_folder, from_path, &from);
   locate(thread, to_folder, to_path, &to);
   long result = make_call(thread);
   if (result != 0 || from.inode == to.inode) return result;
-  if (!to.folder || (from.inode && !from.folder))
+  if (!to.folder || (from.inode && !from.folder) || (is_exchange && !(from.inode && to.inode)))
     unsupported(TRY_OTHER_BACKEND, "moved %s in a folder that is not on its disk", from.name);
   if (from.inode)
     TELL(FileRename, .from_folder = from.folder->file, .from_name = from.name, .to_folder = to.folder->file,
-         .to_name = to.name);
+         .to_name = to.name, .is_exchange = is_exchange);
   else TELL(FileRemove, .folder = to.folder->file, .name = to.name);
   note_change(from.inode);
   note_change(to.inode);

@@ -78,6 +78,12 @@ void note_written(const Inode *inode, off_t offset, const char *bytes, size_t le
   if (mapped && mapped->known) remember(mapped, offset, bytes, length);
 }
 
+void note_zeroed(const Inode *inode, off_t offset, off_t length) {
+  Mapped *mapped = mapped_with(inode);
+  if (!mapped || offset >= mapped->known_bytes) return;
+  memset(mapped->known + offset, 0, least(length, mapped->known_bytes - offset));
+}
+
 void note_cut(const Inode *inode, off_t size) {
   Mapped *mapped = mapped_with(inode);
   if (!mapped || size >= mapped->known_bytes) return;

@@ -176,10 +176,11 @@ typedef struct { int64_t socket; } SocketCloseReport;
 typedef struct { int64_t folder; const char *name; int64_t mode; Bytes target; } FileCreateReport;
 typedef struct { int64_t file; int64_t folder; const char *name; } FileLinkReport;
 typedef struct { int64_t folder; const char *name; } FileRemoveReport;
-typedef struct { int64_t from_folder; const char *from_name; int64_t to_folder; const char *to_name; } FileRenameReport;
+typedef struct { int64_t from_folder; const char *from_name; int64_t to_folder; const char *to_name; int64_t is_exchange; } FileRenameReport;
 typedef struct { int64_t file; int64_t mode; int64_t accessed; int64_t modified; int64_t changed; int64_t reserved; } FileAttributesReport;
 typedef struct { int64_t file; int64_t offset; Bytes bytes; } FileWriteReport;
 typedef struct { int64_t file; int64_t size; } FileResizeReport;
+typedef struct { int64_t file; int64_t offset; int64_t length; } FileZeroReport;
 typedef struct { int64_t file; int64_t offset; Bytes bytes; } FileStoredReport;
 typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t offset; int64_t length; } FileSyncReport;
 
@@ -227,9 +228,10 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_FileCreate {40, "ntnb", true}
 #define FORM_OF_FileLink {41, "nnt", true}
 #define FORM_OF_FileRemove {42, "nt", true}
-#define FORM_OF_FileRename {43, "ntnt", true}
+#define FORM_OF_FileRename {43, "ntntn", true}
 #define FORM_OF_FileAttributes {44, "nnnnnn", true}
 #define FORM_OF_FileWrite {45, "nnb", true}
 #define FORM_OF_FileResize {46, "nn", true}
-#define FORM_OF_FileStored {47, "nnb", true}
-#define FORM_OF_FileSync {48, "nnnnn", true}
+#define FORM_OF_FileZero {47, "nnn", true}
+#define FORM_OF_FileStored {48, "nnb", true}
+#define FORM_OF_FileSync {49, "nnnnn", true}
