@@ -30,6 +30,8 @@ export interface LostBytes {
   readonly hasGap: boolean;
   /** Whether the file was renamed over another file after these bytes were written. */
   readonly hasReplaced: boolean;
+  /** Present if the program called `sync_file_range` on the file after it wrote some of them. */
+  readonly wasFlushed?: true;
   /** Whether they were lost in a way that POSIX allows, and that Linux's usual file systems need not. */
   readonly isOnlyPosix: boolean;
 }

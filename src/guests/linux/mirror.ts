@@ -98,6 +98,8 @@ export class Mirror {
         return void this.file(report.file).zero(report.offset, report.length);
       case 'fileStored':
         return void this.file(report.file).absorb(report.offset, report.bytes);
+      case 'fileFlushed':
+        return void this.file(report.file).noteFlush();
       case 'fileSync':
         return void this.sync(report);
       case 'fileCreate':

@@ -5,6 +5,8 @@ import { COMMIT_US, type DiskLoss } from '../../core/ports/disk-loss.js';
 
 const UNDONE = { create: 'the creation of', remove: 'the removal of', rename: 'the rename to' } as const;
 
+const FLUSHED = '; the program called sync_file_range, which makes nothing durable';
+
 const MOST_NAMED = 3;
 
 /** Describes what disks lost. It says which file systems could lose a thing only if that differs from the thing before. */
@@ -14,7 +16,7 @@ export class LossWords {
   /** What one disk lost in one power failure: "the unsynced bytes 512 to 1,023 of wal (ext4 and XFS could lose them)" */
   describe(losses: readonly DiskLoss[]): string {
     const told = losses.slice(0, MOST_NAMED).map((loss) => {
-      const why = whyOf(loss);
+      const why = `${whyOf(loss)}${loss.kind === 'bytes' && loss.wasFlushed ? FLUSHED : ''}`;
       const isNew = why !== this.lastWhy[loss.kind];
       this.lastWhy[loss.kind] = why;
       return isNew ? `${whatOf(loss)} (${why})` : whatOf(loss);

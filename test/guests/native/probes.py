@@ -113,6 +113,15 @@ def holes(when):
     print(*("folder" if os.path.isdir(name) else read(name).replace("\0", ".") for name in "ab"))
 
 
+def flushes():
+    """Calls sync_file_range after the write to one file, and before the write to another."""
+    early, late = (os.open(name, os.O_WRONLY | os.O_CREAT) for name in ("early", "late"))
+    os.write(early, b"xx")
+    for file in early, late:
+        print(libc.sync_file_range(file, ctypes.c_long(0), ctypes.c_long(0), 7))
+    os.write(late, b"xx")
+
+
 def generation():
     """Maps the machine's generation as aws-lc does."""
     print(len(mmap.mmap(os.open("/dev/sysgenid", os.O_RDONLY), 4, prot=mmap.PROT_READ).read()))

@@ -39,6 +39,8 @@ export class File {
   /** The sequence number of the last rename with which this file replaced another. */
   replacedAt = 0;
   flippedBits = 0;
+  /** The sequence number of the last change before a call of `sync_file_range`. */
+  private flushedUpTo = 0;
   private unsynced: (FileChange | Append)[] = [];
   /** The offsets of the blocks that count as clean although the disk lacks their content. */
   private readonly staleBlocks = new Set<number>();
@@ -76,6 +78,15 @@ export class File {
   append(number: number, write: Write): void {
     this.current.append(write);
     this.unsynced.push({ number, appended: write });
+  }
+
+  /** @returns a function that undoes it */
+  noteFlush(): () => void {
+    const before = this.flushedUpTo;
+    this.flushedUpTo = this.unsynced.at(-1)?.number ?? before;
+    return () => {
+      this.flushedUpTo = before;
+    };
   }
 
   /** Makes the changes up to this number durable. */
@@ -173,7 +184,12 @@ export class File {
 
   /** Simulates a power failure, which loses some of the unsynced changes. */
   losePower(damage: readonly PowerDamage[], random: Random, aimed?: AimedBytes): LostBytes {
-    const file = { durable: this.durable, unsynced: this.unsynced, replacedAt: this.replacedAt };
+    const file = {
+      durable: this.durable,
+      unsynced: this.unsynced,
+      replacedAt: this.replacedAt,
+      flushedUpTo: this.flushedUpTo,
+    };
     const { durable, lost } =
       aimed && !this.isSynced
         ? nearestSurvivors(file, damage, random, aimed)

@@ -282,6 +282,13 @@ export class Opened implements OpenFile {
     if (failing) throw this.fail(failing);
   }
 
+  /** Records a call of `sync_file_range`, which makes nothing durable. */
+  noteFlush(): void {
+    if (this.inode.kind !== 'file') return;
+    const undo = this.inode.noteFlush();
+    if (!this.context.isFinal) this.context.time.undoIfKilled(undo);
+  }
+
   /** @param mayFail false for `sync(2)`, which reports no errors */
   syncInBackground(done: (error?: SystemError) => void, scope: SyncScope = {}, mayFail = true): void {
     const { time, disk } = this.context;

@@ -27,6 +27,8 @@ export interface UnsyncedFile {
   readonly unsynced: readonly (FileChange | Append)[];
   /** The sequence number of the last rename with which this file replaced another. */
   readonly replacedAt: number;
+  /** The sequence number of the last change before a call of `sync_file_range`. */
+  readonly flushedUpTo: number;
 }
 
 /**
@@ -202,7 +204,7 @@ function bySector(write: FileWrite): FileWrite[] {
 }
 
 class Outcome {
-  readonly lost = {
+  readonly lost: { -readonly [Field in keyof LostBytes]: LostBytes[Field] } = {
     bytes: 0,
     from: Number.POSITIVE_INFINITY,
     to: 0,
@@ -225,6 +227,7 @@ class Outcome {
       lost.from = Math.min(lost.from, offset);
       lost.to = Math.max(lost.to, offset + bytes.length);
       lost.hasReplaced ||= number < file.replacedAt;
+      if (number <= file.flushedUpTo) lost.wasFlushed = true;
     }
   }
 }

@@ -87,6 +87,8 @@ static void count_call(Thread *thread) {
 // Whether the call writes to a free log, or asks what kind of file that is. A stall may still begin at such a call.
 static bool is_free(Thread *thread) {
   long number = thread->call.number;
+  // It has no effect in the simulator.
+  if (number == SYS_sync_file_range) return true;
   bool may_log = number == SYS_write || number == SYS_writev || number == SYS_fstat || number == SYS_newfstatat ||
                  number == SYS_ioctl;
   if (!free_logs || !may_log || points_until_stall > 0) return false;

@@ -208,6 +208,8 @@ export const NOTICES = {
     threads: 'number',
     lastPid: 'number',
   },
+  /** With sync_file_range, which makes nothing durable. Only stories tell of it. */
+  fileFlushed: { file: 'number' },
   // Only from a machine with volumes.
   fileLocked: { file: 'number' },
   /** With inotify. */

@@ -3,6 +3,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { GuestNode } from '../../../../src/guests/hosting/guest-node.js';
 import { loadGuest } from '../../../../src/guests/load.js';
+import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool, takeLog, withGuests } from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
@@ -90,6 +91,15 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(await probe(guests, guests.n1, 'holes later')).toEqual([left]);
     }),
   );
+
+  it('loses bytes despite sync_file_range, and says why', () =>
+    withGuests(1, async (guests) => {
+      expect(await probe(guests, guests.n1, 'flushes')).toEqual(['0', '0']);
+      guests.n1.kill();
+      expect(new LossWords().describe(guests.n1.disk.losePower(['unsynced']).each)).toMatch(
+        /of early \(.*; the program called sync_file_range, which makes nothing durable\) and .* of late \([^;]*\)$/,
+      );
+    }));
 
   it('has the device that spares aws-lc its measurements of jitter', async () => {
     expect(await once('generation')).toEqual(['4']);

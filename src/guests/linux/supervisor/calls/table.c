@@ -50,8 +50,6 @@ void fill_table(void) {
   KERNEL(socketpair); KERNEL(eventfd2); KERNEL(memfd_create);
   KERNEL(inotify_init1); KERNEL(inotify_add_watch); KERNEL(shmat); KERNEL(shmdt); KERNEL(fadvise64); KERNEL(readahead);
   KERNEL(sched_get_priority_max); KERNEL(sched_get_priority_min); KERNEL(sched_getparam);
-  // It promises no durability on Linux either.
-  KERNEL(sync_file_range);
 
   // The kernel makes them too. They trap because they may end the wait of another thread.
   WATCH(execve); WATCH(execveat); WATCH(inotify_rm_watch);
@@ -88,6 +86,7 @@ void fill_table(void) {
   HANDLE(openat); HANDLE(mkdirat); HANDLE(mknodat); HANDLE(symlinkat); HANDLE(readlinkat); HANDLE(linkat);
   HANDLE(unlinkat); HANDLE(renameat2); HANDLE(fchmod); HANDLE(fchmodat); HANDLE(fchown); HANDLE(fchownat);
   HANDLE(utimensat); HANDLE(truncate); HANDLE(ftruncate); HANDLE(fallocate); HANDLE(fsync); HANDLE(fdatasync);
+  HANDLE(sync_file_range);
   HANDLE(sync); HANDLE(syncfs); HANDLE(mmap); HANDLE(mprotect); HANDLE(madvise);
   HANDLE(msync); HANDLE(fstat); HANDLE(newfstatat);
   HANDLE(statx); HANDLE(statfs); HANDLE(fstatfs); HANDLE(getdents64); HANDLE(io_setup); HANDLE(io_submit);

@@ -36,6 +36,14 @@ HANDLER(fdatasync, int number) {
   return sync_file(thread, number, (Scope){.is_data_only = true});
 }
 
+// It promises no durability on Linux either. It traps only so that a story can say that.
+HANDLER(sync_file_range, int number) {
+  Descriptor file = borrow(thread, number);
+  const Inode *inode = file.kind == STORED ? inode_of(&file.status) : NULL;
+  if (inode) TELL(FileFlushed, .file = inode->file);
+  return PASS;
+}
+
 HANDLER(sync) {
   start_sync(thread, NULL, (Scope){0});
   return await_syncs(thread, 0);

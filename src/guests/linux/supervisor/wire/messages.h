@@ -148,6 +148,7 @@ typedef struct { const char *path; int64_t size; int64_t modified_seconds; } Cod
 typedef struct { int64_t file; int64_t site; int64_t thread; } SiteReport;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } SegmentReport;
 typedef struct { const char *path; const char *real; const char *state; int64_t cpu_us; int64_t children_cpu_us; int64_t started_us; int64_t nice; int64_t threads; int64_t last_pid; } DescribeReport;
+typedef struct { int64_t file; } FileFlushedReport;
 typedef struct { int64_t file; } FileLockedReport;
 typedef struct { int64_t file; } FileWatchedReport;
 typedef struct { int64_t file; } FileMappedReport;
@@ -200,38 +201,39 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_Site {12, "nnn", false}
 #define FORM_OF_Segment {13, "nnnb", false}
 #define FORM_OF_Describe {14, "tttnnnnnn", false}
-#define FORM_OF_FileLocked {15, "n", false}
-#define FORM_OF_FileWatched {16, "n", false}
-#define FORM_OF_FileMapped {17, "n", false}
-#define FORM_OF_Interfaces {18, "nb", false}
-#define FORM_OF_Dies {19, "nnnbn", false}
-#define FORM_OF_SeenThread {20, "nnnnttnn", false}
-#define FORM_OF_Seen {21, "b", false}
-#define FORM_OF_Paused {22, "nnntnnnn", false}
-#define FORM_OF_SocketOpen {23, "nnn", false}
-#define FORM_OF_SocketBind {24, "nb", false}
-#define FORM_OF_SocketListen {25, "nn", false}
-#define FORM_OF_SocketAccept {26, "nn", false}
-#define FORM_OF_SocketName {27, "nn", false}
-#define FORM_OF_SocketSet {28, "nnnb", false}
-#define FORM_OF_SocketSettings {29, "b", false}
-#define FORM_OF_SocketGet {30, "nnn", false}
-#define FORM_OF_SocketQueued {31, "nn", false}
-#define FORM_OF_SocketReceive {32, "nn", false}
-#define FORM_OF_SocketRead {33, "nn", false}
-#define FORM_OF_Output {34, "nnb", true}
-#define FORM_OF_SpawnEnded {35, "nn", true}
-#define FORM_OF_SocketConnect {36, "nb", true}
-#define FORM_OF_SocketSend {37, "nnbbb", true}
-#define FORM_OF_SocketShutdown {38, "nn", true}
-#define FORM_OF_SocketClose {39, "n", true}
-#define FORM_OF_FileCreate {40, "ntnb", true}
-#define FORM_OF_FileLink {41, "nnt", true}
-#define FORM_OF_FileRemove {42, "nt", true}
-#define FORM_OF_FileRename {43, "ntntn", true}
-#define FORM_OF_FileAttributes {44, "nnnnnn", true}
-#define FORM_OF_FileWrite {45, "nnb", true}
-#define FORM_OF_FileResize {46, "nn", true}
-#define FORM_OF_FileZero {47, "nnn", true}
-#define FORM_OF_FileStored {48, "nnb", true}
-#define FORM_OF_FileSync {49, "nnnnn", true}
+#define FORM_OF_FileFlushed {15, "n", false}
+#define FORM_OF_FileLocked {16, "n", false}
+#define FORM_OF_FileWatched {17, "n", false}
+#define FORM_OF_FileMapped {18, "n", false}
+#define FORM_OF_Interfaces {19, "nb", false}
+#define FORM_OF_Dies {20, "nnnbn", false}
+#define FORM_OF_SeenThread {21, "nnnnttnn", false}
+#define FORM_OF_Seen {22, "b", false}
+#define FORM_OF_Paused {23, "nnntnnnn", false}
+#define FORM_OF_SocketOpen {24, "nnn", false}
+#define FORM_OF_SocketBind {25, "nb", false}
+#define FORM_OF_SocketListen {26, "nn", false}
+#define FORM_OF_SocketAccept {27, "nn", false}
+#define FORM_OF_SocketName {28, "nn", false}
+#define FORM_OF_SocketSet {29, "nnnb", false}
+#define FORM_OF_SocketSettings {30, "b", false}
+#define FORM_OF_SocketGet {31, "nnn", false}
+#define FORM_OF_SocketQueued {32, "nn", false}
+#define FORM_OF_SocketReceive {33, "nn", false}
+#define FORM_OF_SocketRead {34, "nn", false}
+#define FORM_OF_Output {35, "nnb", true}
+#define FORM_OF_SpawnEnded {36, "nn", true}
+#define FORM_OF_SocketConnect {37, "nb", true}
+#define FORM_OF_SocketSend {38, "nnbbb", true}
+#define FORM_OF_SocketShutdown {39, "nn", true}
+#define FORM_OF_SocketClose {40, "n", true}
+#define FORM_OF_FileCreate {41, "ntnb", true}
+#define FORM_OF_FileLink {42, "nnt", true}
+#define FORM_OF_FileRemove {43, "nt", true}
+#define FORM_OF_FileRename {44, "ntntn", true}
+#define FORM_OF_FileAttributes {45, "nnnnnn", true}
+#define FORM_OF_FileWrite {46, "nnb", true}
+#define FORM_OF_FileResize {47, "nn", true}
+#define FORM_OF_FileZero {48, "nnn", true}
+#define FORM_OF_FileStored {49, "nnb", true}
+#define FORM_OF_FileSync {50, "nnnnn", true}
