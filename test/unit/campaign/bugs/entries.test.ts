@@ -221,3 +221,15 @@ describe('the notes of an entry', () => {
     ]);
   });
 });
+
+it('a failed replay stays with the bug of its schedule, although another bug has the same symptom', () => {
+  const twin = schedule(2, ['power']);
+  const replays = [POWER, twin].map(({ file, rate }): BugReplay => ({ file, rate, tries: 1, ...OCCURS }));
+  const again = shrunk(schedule(3, ['power'], { alsoShows: [{ ...CRASH, needs: ['power'] }] }), { tryOf: twin.file });
+  const { bugs } = afterNight(
+    { bugs: [bug('a', [POWER]), bug('b', [twin])], history: undefined },
+    stateWith({ replays, occurrences: [again] }),
+  );
+  const learned = bugs.filter(({ schedules }) => schedules.some(({ alsoShows }) => alsoShows.length > 0));
+  expect(learned.map(({ name }) => name)).toEqual(['b']);
+});

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chanceOfLuck, cleanRunsNeeded } from '../../../../src/campaign/changed/clean-runs.js';
+import { chanceOfLuck, cleanRunsNeeded, describeTenth } from '../../../../src/campaign/changed/clean-runs.js';
 
 describe('the number of clean runs that proves a fix', () => {
   it('is the smallest with which an assumed rate leaves less than 1 % to luck', () => {
@@ -29,4 +29,9 @@ describe('the number of clean runs that proves a fix', () => {
     expect(cleanRunsNeeded({ failed: 1, runs: 40 })).toBeGreaterThan(cleanRunsNeeded({ failed: 10, runs: 40 }));
     expect(cleanRunsNeeded({ failed: 2, runs: 20 })).toBeGreaterThan(cleanRunsNeeded({ failed: 20, runs: 200 }));
   });
+});
+
+it('says that a tenth of the old rate is ruled out from the last run that this takes', () => {
+  expect(describeTenth(43, 44)).toContain('which takes 1 more');
+  expect(describeTenth(44, 44)).toBe('That rules out a tenth of the old rate.');
 });
