@@ -73,6 +73,12 @@ describe.skipIf(isSkipped)('a broken assertion', () => {
     );
   });
 
+  it('is still there if it has only become five times rarer', async () => {
+    const project = found.copy();
+    await project.build(['OVERFLOWS', 'RARELY'], 'fixed');
+    expect(await prove(project, ' --bin ./fixed')).toMatch(/^1: .* is still there/);
+  });
+
   it('is undecided in every command if the build lacks its assertions', async () => {
     const project = found.copy();
     expect(await project.assay('run store --nemesis none --time-limit 1s --rate 20 --seed 1')).toMatch(/^1/);
@@ -171,4 +177,16 @@ it.skipIf(isSkipped)("a sanitizer's report is fixed only by a build that still h
   expect(await project.assay('replay bugs')).toMatch(/^2: .*this build lacks UndefinedBehaviorSanitizer/);
   await project.build([], 'store', ['-fsanitize=undefined']);
   expect(await project.assay('replay bugs')).toMatch(/^0: Bugs: 1 fixed/);
+});
+
+it.skipIf(isSkipped)('an accepted `assert` does not cover another one of its file', async () => {
+  const project = new Project(temporaryFolder());
+  const hunt = `hunt store ${NIGHT} --nemesis none --runs 1`;
+  await project.build(['ABORTS=1']);
+  expect(await project.assay(hunt)).toMatch(/^1: Bugs: 1 new/);
+  writeFileSync(project.path('bugs', project.bug, 'reason.txt'), 'Later.');
+  expect(await project.assay('replay bugs')).toMatch(/^0: /);
+  await project.build(['ABORTS=2']);
+  expect(await project.assay('replay bugs')).toMatch(/^1: .*\|\| updates/);
+  expect(await project.assay(hunt)).toMatch(/^1: Bugs: 1 new/);
 });

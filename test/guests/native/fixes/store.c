@@ -1,11 +1,14 @@
 // Registers in memory, with a thread for each connection. Each macro adds a bug, or a change that looks like a fix:
 //
 //   OVERFLOWS      with the argument --count, the second update breaks an assertion
+//   RARELY         it does so after only one start in five
 //   NO_ASSERTIONS  the assertion is compiled out
 //   CRASHES=0|1    the first update dies of SIGSEGV, with half of all timings
+//   ABORTS=1|2     the first update fails one of two calls of `assert`
 //   SHIFTS         an update shifts a number too far, which only a sanitizer notices
 //   RACES          a compare-and-set releases its lock between comparing and setting
 #include <arpa/inet.h>
+#include <assert.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -44,6 +47,10 @@ static void count_update(void) {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   if (!is_later++ && now.tv_nsec / 3000000 % 2 == CRASHES) raise(SIGSEGV);
+#endif
+#ifdef ABORTS
+  assert(ABORTS != 1 || !counts);
+  assert(ABORTS != 2 || updates);
 #endif
 #ifndef NO_ASSERTIONS
   FILE *out = fopen(getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), "a");
@@ -87,6 +94,10 @@ static void *serve(void *connection) {
 int main(int length, char **arguments) {
   signal(SIGPIPE, SIG_IGN);
   counts = length > 1 && !strcmp(arguments[1], "--count");
+#ifdef RARELY
+  unsigned lot;
+  if (getentropy(&lot, sizeof lot) || lot % 5) counts = 0;
+#endif
   int listener = socket(AF_INET, SOCK_STREAM, 0);
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};
   if (bind(listener, (void *)&address, sizeof address) || listen(listener, 64)) return 2;
