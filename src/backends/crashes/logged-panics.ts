@@ -10,8 +10,12 @@ const HINT = /panic|Panic|PANIC|xception in thread|Sanitizer: |DATA RACE|runtime
 const HEADING =
   /http2?: panic serving |(thread '[^']*' (\(\d+\) )?)?panicked at |Exception in thread |(==\d+==\s*)?(WARNING|ERROR): (\w+Sanitizer: |DATA RACE)|\S+:\d+:\d+: runtime error: /;
 
-/** A logger's prefix ends in a sign, a number or a level, and perhaps a name. A sentence that quotes a panic does not. */
-const PREFIX = /(^|[\]):|>\d-]\s+|\]|\t|\b(ERRO?R?|FATAL|CRIT\w*|WARN\w*|PANIC) +)((?<=.)[\w-]+ )?$/;
+/** A logger's prefix ends in a sign, a number or a level, and a sentence that quotes a panic does not. */
+const PREFIX = /(^|[\]):|>\d-]\s+|\]|\t|\b(ERRO?R?|FATAL|CRIT\w*|WARN\w*|PANIC) +)$/;
+
+/** The name of a thread or logger may follow a bracket or the level of an error. After `INFO`, a word begins a sentence. */
+const NAMED_PREFIX =
+  /^(?!.*\b(INFO|DEBUG|TRACE|info|debug|trace)\b).*(\]|\b(ERRO?R?|FATAL|CRIT\w*|PANIC)( +\S*\d)?) +[\w-]+ $/;
 
 /** Assay puts the name of a program `beside` the server before its lines. Its panics are not the server's. */
 const OF_HELPER = /^(?!(panic|error|fatal|n(ode)?-?\d+):)[\w.-]+: /i;
@@ -98,7 +102,8 @@ function withoutPrefix(text: string): string[] {
   const at = text.search(HEADING);
   const rest = text.slice(at);
   const isQuoted = text.slice(0, at).split('"').length % 2 === 0;
-  if (at < 0 || isQuoted || !(rest.startsWith('http') || PREFIX.test(text.slice(0, at)))) return [text];
+  const hasPrefix = at >= 0 && [PREFIX, NAMED_PREFIX].some((prefix) => prefix.test(text.slice(0, at)));
+  if (at < 0 || isQuoted || !(rest.startsWith('http') || hasPrefix)) return [text];
   if (rest.startsWith('http') && /^\d{4}\/\d\d\/\d\d [\d:.]+ http/.test(text)) return [text];
   // A hook of Rust gets no name of a thread, and may put the message before or after the file.
   const {

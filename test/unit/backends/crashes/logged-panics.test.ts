@@ -73,6 +73,9 @@ it.each([
   "backup: thread 'main' panicked at src/main.rs:1:1:\nbackup: no server",
   '12:00:01 WARN Exception in thread "sender" java.io.IOException: closed, retrying',
   '12:00:01 INFO recovered from snapshot; panic recovery is on; recovered from panic: 0',
+  ...['12:00:01 stored', '[INFO] received', '12:00:01 INFO peer n2 said'].map(
+    (words) => `${words} thread 'main' panicked at src/main.rs:1:1:\nno key`,
+  ),
   '12:00:01 INFO started, recovered from panic: false',
   '12:00:01 slow request\ngoroutine 7 [running]:\nmain.get(0x1)\n\t/a.go:9 +0x1',
   `12:00:01 panic recovered: net/http: abort Handler\n${STACK}`,
