@@ -119,8 +119,11 @@ function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly
   if (occurs(entry)) {
     bug.lastSeen = now;
     bug.lapsedConfirmation = bug.confirmation;
-    // These stay clean on a build that has the bug, so their rate no longer holds.
-    for (const schedule of bug.schedules.filter((each) => each.hiddenBy || conclusionOf(each, entry) === 'gone'))
+    // These stay clean on a build that has the bug, so their rate no longer holds. But one that the
+    // configuration hides may have a cause of its own.
+    const isStale = (each: BugSchedule): boolean =>
+      (each.hiddenBy !== undefined && each.hiddenBy !== 'configuration') || conclusionOf(each, entry) === 'gone';
+    for (const schedule of bug.schedules.filter(isStale))
       Object.assign(schedule, { rate: undefined, clean: undefined, hiddenBy: undefined });
   }
   bug.state = state;
@@ -169,6 +172,9 @@ function notesOf(entry: Entry): string[] {
     !occurs(entry) &&
       replays.some(({ needsConfirmation }) => needsConfirmation) &&
       `If the bug is really fixed, confirm that once: describe the fix in ${bug.confirmation ? 'a new ' : ''}${BUG_FILES.confirmation} in the bug's folder.`,
+    acceptedFor(bug) !== undefined &&
+      replays.some(({ renamed }) => renamed?.place) &&
+      "An older version of Assay named this bug, and that name may also accept other failures. To get an exact name, delete the bug's folder and hunt again.",
     unshrunk > 0 &&
       `The campaign did not shrink ${count(unshrunk, 'other violation')} that looked like this bug (one run can have several violations).`,
     occurs(entry) &&

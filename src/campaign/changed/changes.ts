@@ -67,8 +67,11 @@ function changeOfLaunch({ configuration: before }: Setup, { configuration: now }
   ];
 }
 
+/** A flag without its value. After a single dash, digits are a value, as in `-v2` and `-Xmx4g`, except in Java's long forms. */
+const FLAG = /(?<!\S)(?:(?:--[a-zA-Z]|-D)[\w.-]*|-XX:[+-]?\w+|-[a-zA-Z][a-zA-Z._-]*)/g;
+
 function flagsOf({ configuration }: Setup): string[] {
-  return configuration?.commandLine.join(' ').match(/(?<!\S)--?[a-z][a-z._-]*/gi) ?? [];
+  return configuration?.commandLine.join(' ').match(FLAG) ?? [];
 }
 
 function wordsOnlyIn(one: readonly string[], other: readonly string[], lead: string): string[] {

@@ -117,23 +117,30 @@ function stepsFor({ faults }: Schedule): Step[] {
   return stored.length > 0 ? stored : faults.map((each) => ({ ...each, met: {} }));
 }
 
-/** Whether all violations are reports after which the program went on. Each has a place of its own, and hides no other. */
-function hasOnlyReports({ checks }: RunRecord): boolean {
+/**
+ * Whether all violations are reports of other places, which hide nothing as long as the program goes on. A report that
+ * differs only in its lines may be the failure itself, after an edit of its function.
+ */
+function hasOnlyOtherReports({ checks }: RunRecord, failure: Failure): boolean {
+  const withoutLines = (place = ''): string => place.replace(/[+:]\d+/g, '');
   const findings = findingsOf(checks);
   return (
     findings.length > 0 &&
-    findings.every(({ anomaly }) => ['sanitizer-report', 'broken-assertion'].includes(anomaly.kind))
+    findings.every(
+      ({ anomaly: { kind, place } }) =>
+        ['sanitizer-report', 'broken-assertion'].includes(kind) && withoutLines(place) !== withoutLines(failure.place),
+    )
   );
 }
 
 /** Why the run could not have shown the failure, whatever its course. */
-function whyUnjudged(record: RunRecord, { operations }: Course, failure: Failure): string | undefined {
+function whyUnjudged(record: RunRecord, { operations, hasCrashed }: Course, failure: Failure): string | undefined {
   const { error, cutOff, checks, counts, options } = record;
   if (error) return error.message;
   const other = firstFailureOf(record);
   if (cutOff) return other ? `the run ended at ${nameOf(other)}` : 'the run was cut off';
   const own = checks.find(({ checker }) => sameName(checker, failure.checker));
-  if (own?.verdict === 'invalid' && !hasOnlyReports(record))
+  if (own?.verdict === 'invalid' && (hasCrashed || !hasOnlyOtherReports(record, failure)))
     return `the run had ${nameOf(other ?? { rule: 'another violation', checker: own.checker })}`;
   if (own?.verdict === 'unknown') return `the check ${own.checker} could not decide`;
   if (operations.length > 0 && counts.ok === 0) return 'no operation succeeded';

@@ -1,6 +1,7 @@
 import type { FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { leads } from '../../core/history/leads.js';
 import { onlyReads } from '../../core/history/only-reads.js';
+import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -44,6 +45,8 @@ export interface Invocation {
 export class Course {
   /** The start of the load. */
   startUs: Micros = 0;
+  /** Whether a node, or a thread of one, has ended by itself. */
+  hasCrashed = false;
   readonly leaders = new Leaders();
   readonly timeline = new Timeline();
   readonly operations: Invocation[] = [];
@@ -62,6 +65,9 @@ export class Course {
       case 'phase':
         this.isUnderLoad = event.phase === 'load';
         if (this.isUnderLoad) this.startUs = event.timeUs;
+        return;
+      case 'crash':
+        this.hasCrashed ||= !isOnlyReport(event);
         return;
       case 'status':
         return void this.leaders.observe(event);

@@ -94,6 +94,7 @@ describe('the schedules of an entry', () => {
       after([POWER], [{ ...OCCURS, renamed: CRASH }], [seen(['power'], { failure: CRASH })], own);
     expect(night()).toMatchObject({ unexplained: [], schedules: [{ shows: CRASH }] });
     expect(night({ reason: 'Later.' }).schedules).toMatchObject([{ shows: LOST }]);
+    expect(night({ reason: 'Later.' }).notes).toEqual([expect.stringContaining('may also accept other failures')]);
   });
 
   it('that pass while another still fails need no confirmation later', () => {
@@ -101,6 +102,11 @@ describe('the schedules of an entry', () => {
       hiddenBy: undefined,
       rate: undefined,
     });
+  });
+
+  it('that the configuration hides still need a confirmation, although another fails', () => {
+    const { schedules } = after([POWER, CUT], [OCCURS, { hiddenBy: 'configuration' }]);
+    expect(schedules?.[1]).toMatchObject({ hiddenBy: 'configuration', rate: CUT.rate });
   });
 
   it('gain no rule while it is accepted', () => {

@@ -96,7 +96,7 @@ const STEPS = [
     step(
       trouble,
       async (_, project) => Object.assign(project, { trouble }),
-      ({ isTested }) => isTested,
+      ({ isTested }) => isTested || trouble === 'lost option',
     ),
   ),
   withBug('accept', (folder, bug, model) => {

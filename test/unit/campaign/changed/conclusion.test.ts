@@ -156,3 +156,10 @@ describe('an attempt counts', () => {
     );
   });
 });
+
+it('tells lost flags from others that begin alike, and from changed values', () => {
+  const lost = ['--s3-snapshots', '-XX:+UseZGC', '-Dlog4j.sync'];
+  const kept = ['--s3-bucket=a', '-XX:MaxRAM=1g', '-Dlog4j.level=info'];
+  const [before, now] = [launch(...kept, ...lost, '-Xmx1g'), launch(...kept, '-Xmx2g')];
+  expect(changesBetween({ options: {}, ...before }, { options: {}, ...now })?.lostFlags).toEqual(lost);
+});

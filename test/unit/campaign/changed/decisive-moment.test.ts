@@ -215,6 +215,17 @@ describe('a try', () => {
     ]);
   });
 
+  it.each([
+    ['passed', 'get+1: data race', true],
+    ['missed', 'put+2: data race', true],
+    ['missed', 'get+1: data race', false],
+  ])('is %s beside "%s" (the node survives: %s)', (outcome, place, survives) => {
+    const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put+1: data race' };
+    const record = runWith([check('crashes', { anomalies: [anomaly(race.rule, { place })] })]);
+    const crash: RunEvent = { kind: 'crash', timeUs: SECOND, node: 'n1', cause: 'panic', log: ['WARNING: DATA RACE'] };
+    expect(tryOf(record, courseOf(survives ? { ...crash, hasSurvived: true } : crash), race).outcome).toBe(outcome);
+  });
+
   it('gives the present name of a failure that an older version has named', () => {
     const record = runWith([check('crashes', { anomalies: [anomaly('panic', { place: 'new', formerPlace: 'old' })] })]);
     const renamed = ['old', 'new'].map((place) => new TryWatch(RUN, { ...other, place }).conclude(record).renamed);
