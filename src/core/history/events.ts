@@ -6,6 +6,7 @@ import type { Entry } from '../ports/functions.js';
 import type { ProbeResult } from '../ports/probe.js';
 import type { Behaviour } from '../ports/traitors.js';
 import type { AssertionEvent } from './assertions.js';
+import type { ReportedMembers } from './reported-members.js';
 import type { StateDigest, StateDigests } from './state-digests.js';
 import type { TraceEvent } from './trace.js';
 
@@ -115,6 +116,11 @@ export interface NodeStatus {
   readonly lastIndex?: number;
   /** The applied index, and a digest of the state there. Equal indexes need equal digests. */
   readonly applied?: StateDigests;
+  /**
+   * The members, as this node sees them. Nodes must agree on the members at each committed index. Omit it while the node
+   * has only the configuration that it was started with in order to join. A value of another shape is ignored.
+   */
+  readonly members?: ReportedMembers;
   /** The server's version. Reports and certificates name it. */
   readonly version?: string;
   /** How often the injected known bug took effect in this process. Absent if the node has no such bug. */
