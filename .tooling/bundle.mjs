@@ -41,15 +41,14 @@ await Promise.all([
     legalComments: 'none',
   }),
 ]);
-// The nodes in Go are compiled on the user's machine.
-cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
-  recursive: true,
-  filter: (path) => !/(\.ts|\.md|finds)$/.test(path),
-});
-for (const sources of ['src/guests/go/overlay', 'src/guests/linux/supervisor']) {
+// These sources are compiled on the user's machine.
+for (const sources of ['systems/libraries', 'systems/programs', 'guests/go/overlay', 'guests/linux/supervisor']) {
   // Every file in the folder is compiled, so none may be left from an earlier build.
-  rmSync(`dist/${sources}`, { recursive: true, force: true });
-  cpSync(sources, `dist/${sources}`, { recursive: true });
+  rmSync(`dist/src/${sources}`, { recursive: true, force: true });
+  cpSync(`src/${sources}`, `dist/src/${sources}`, {
+    recursive: true,
+    filter: (path) => !/(\.ts|\.md|finds|target)$/.test(path),
+  });
 }
 cpSync('src/conformance/tla/bridge/bridge.jar', 'dist/src/conformance/tla/bridge/bridge.jar');
 // Users' scripts name the examples by these paths, which the manual used to give. With new times, the copies would

@@ -1,3 +1,4 @@
+import { withChanges } from '../core/contracts/program-options.js';
 import type { System } from '../core/contracts/system.js';
 import { describeOptions, type OptionValues } from '../core/contracts/upgrades.js';
 import type { Ability, FaultKind } from '../core/ports/faults.js';
@@ -34,9 +35,10 @@ export function checkOptions(reported: unknown, wanted: OptionValues): ProbeResu
 
 /** The system's options at the start, and those with which nodes may restart. */
 export function versionsOf({
+  system,
   systemOptions,
   upgrades = [],
-}: Pick<ClusterOptions, 'systemOptions' | 'upgrades'>): readonly OptionValues[] {
+}: Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades'>): readonly OptionValues[] {
   const original = systemOptions as OptionValues;
-  return [original, ...upgrades.map((changes) => ({ ...original, ...changes }))];
+  return [original, ...upgrades.map((changes) => withChanges(system.options, original, changes))];
 }

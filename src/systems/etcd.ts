@@ -4,14 +4,15 @@ import { DEFRAGMENTS } from './etcd/defragment.js';
 import { readLogSteps } from './etcd/log-steps.js';
 import { PEER_PORT, peerUrl } from './etcd/members.js';
 import { CLUSTER_FILE, changeMembers, clusterText } from './etcd/membership.js';
-import { etcdImage, OWN_RELEASE, programOf, readRelease } from './etcd/releases.js';
+import { etcdImage, programOf, readRelease, releases } from './etcd/releases.js';
 import { readStateDigest } from './etcd/state-digest.js';
 import { readStatus } from './etcd/status.js';
 import { moveLeader } from './etcd/transfer.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
-import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
+import { ONE_SERVER, ownServerOptions } from './shared/own-server.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
+import { DEBIAN, oneRelease, releaseOption } from './shared/releases.js';
 
 const CLIENT_PORT = 2379;
 
@@ -42,11 +43,10 @@ const optionsSchema = z
       .default('linearizable')
       .describe('consistency of reads; a serializable read asks only one member and may be stale'),
     heartbeat: durationMs(100).describe("the leader's heartbeat interval"),
-    release: z
-      .string()
-      .regex(/^[a-z]+$/, 'must be the name of a Debian release')
-      .default(OWN_RELEASE)
-      .describe('Debian release that the package etcd-server comes from: bookworm has 3.4, trixie has 3.5'),
+    release: releaseOption(
+      'version of etcd to build with your Go, from 3.5.0 on; or the Debian release whose package to use: bookworm has 3.4, trixie has 3.5',
+      { usual: DEBIAN, names: /^[a-z]+$/ },
+    ),
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
     // etcd 3.4 keeps 5,000 entries behind a snapshot, and has no flag for that. But it loads none of them at a start.
     snapshotCount: wholeNumber(100_000, { min: 2 }).describe(
@@ -74,23 +74,20 @@ const optionsSchema = z
     ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'etcd binary' }),
   })
   .refine(...ONE_SERVER)
-  .refine(({ release, image, bin }) => release === OWN_RELEASE || (image ?? bin) === undefined, {
-    path: ['release'],
-    message: 'cannot be given together with --image or --bin',
-  })
+  .refine(...oneRelease(DEBIAN))
   .refine(({ heartbeat, election }) => election >= 5 * heartbeat, {
     path: ['election'],
     message: 'must be at least five heartbeats: etcd does not start otherwise',
   });
 
 /**
- * etcd from its Debian package, or the user's own, through the JSON form of its public v3 API
+ * etcd from its Debian package, its Go module or the user, through the JSON form of its public v3 API
  * (https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/). Keys and values are sent in base64; values are JSON texts. A
  * missing key reads as null, and writing null deletes a key.
  */
 export default defineSystem({
   name: 'etcd',
-  description: 'An unmodified etcd from its Debian package, called over its public API.',
+  description: 'An unmodified etcd, from its Debian package or of any release, called over its public API.',
   options: optionsSchema,
   offers: [
     ...['read', 'write', 'cas', 'append', 'txn', 'open', 'transfer'],
@@ -102,9 +99,7 @@ export default defineSystem({
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: (versions) =>
-      ownImage(versions[0], '/usr/local/bin/etcd', { run: ['etcd --version'] }) ??
-      etcdImage(versions.map((options) => optionsSchema.parse(options).release)),
+    image: etcdImage,
     clientPort: CLIENT_PORT,
     peerPorts: [PEER_PORT],
     keepsConnections: true,
@@ -112,11 +107,12 @@ export default defineSystem({
     checksummedFiles: WAL_FILES,
     // etcd, its Raft, and bbolt, which would not count by itself.
     packages: ['go.etcd.io', 'main'],
-    command({ id, nodes, options }) {
-      const { heartbeat, election, release } = optionsSchema.parse(options);
+    command(context) {
+      const { id, nodes, options } = context;
+      const { heartbeat, election } = optionsSchema.parse(options);
       return {
         command: [
-          programOf(release),
+          programOf(context),
           ...['--name', id, '--data-dir', '/assay/data/etcd'],
           ...['--listen-peer-urls', `http://0.0.0.0:${PEER_PORT}`, '--initial-advertise-peer-urls', peerUrl(id)],
           ...['--listen-client-urls', `http://0.0.0.0:${CLIENT_PORT}`],
@@ -172,10 +168,10 @@ export default defineSystem({
     changeMembership: changeMembers,
     returnsEmpty: true,
     upgrades: {
-      options: ['release'],
+      ...releases.upgrades,
       // Offer an upgrade only from 3.4 to 3.5, because a cluster with only 3.5 members does not accept a 3.4 member.
       otherVersion: ({ release, image, bin }) =>
-        release === OWN_RELEASE && (image ?? bin) === undefined ? { release: 'trixie' } : undefined,
+        release === DEBIAN && (image ?? bin) === undefined ? { release: 'trixie' } : undefined,
       keepsMembers: 'once all members are upgraded, an etcd cluster no longer accepts the old version',
       reported: readRelease,
     },

@@ -5,6 +5,7 @@ import { isFolder } from '../../core/reading/files.js';
 import { contextOf } from '../docker/containers/build-context.js';
 import { tagOf } from '../docker/containers/image-build.js';
 import { localPath } from '../docker/containers/image-recipe.js';
+import { hashOfRelease } from '../releases/sources.js';
 import { type Build, partName, partsOf, SCRIPT, SOURCES } from './build.js';
 import { filesIn, hashOfFile, hashOfValue } from './file-hashes.js';
 
@@ -30,12 +31,16 @@ export async function buildOfImage(image: ServerImage, built: BuiltImage): Promi
     files = {},
     copy = {},
     run = [],
+    programs = {},
   }: ImageRecipe = 'target' in image ? { packages: [`${image.target}-server`] } : image;
   const scripts = Object.entries(files).filter(([path, text]) => SCRIPT.test(path) || text.startsWith('#!'));
   const recipe = hashOfValue([packages, scripts, run]);
   const copied = Object.values(copy).map(localPath);
   return {
     [`${SOURCES} an image (${recipe.slice(0, 8)})`]: recipe,
+    ...Object.fromEntries(
+      Object.values(programs).map((each) => [`${each.package} ${each.release}`, hashOfRelease(each)]),
+    ),
     ...partsOf(
       new Map(copied.map((path) => [path, isFolder(path) ? filesIn(path, /./) : [path]])),
       "the image's copy of ",

@@ -64,6 +64,7 @@ export const dockerBackend: Backend = {
   async requireStartable(system, systemOptions) {
     const image = imageOf(serverOf(system), [systemOptions]);
     if ('copy' in image) (await import('./containers/image-recipe.js')).requireCopies(system.name, image);
+    if ('programs' in image) await (await import('../releases/build-release.js')).withBuiltPrograms(image);
   },
 
   build,

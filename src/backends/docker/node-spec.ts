@@ -31,6 +31,8 @@ const LIBRARIES: Readonly<Record<string, string>> = {
 
 interface NodeParts {
   readonly id: NodeId;
+  /** The system's options before any upgrade. */
+  readonly firstOptions?: unknown;
   readonly run: string;
   readonly images: SystemImages;
   readonly labels: Record<string, string>;
@@ -40,7 +42,7 @@ interface NodeParts {
 /** What one node's containers run: image, command, environment and ports. */
 export function nodeSpec(
   options: ResolvedClusterOptions,
-  { id, run, images, labels, keys }: NodeParts,
+  { id, firstOptions, run, images, labels, keys }: NodeParts,
 ): Omit<NodeSpec, 'publishedPorts'> {
   const { system, nodes, systemOptions, random, upgrades, kinds } = options;
   const common = {
@@ -58,7 +60,7 @@ export function nodeSpec(
     case 'program':
       throw new AssayError('unsupported', `${system.name} does not run in containers`, 'Try --backend process.');
     case 'container': {
-      const { env: given, ...what } = system.node.command({ id, nodes, options: systemOptions });
+      const { env: given, ...what } = system.node.command({ id, nodes, options: systemOptions, firstOptions });
       const env = {
         ...given,
         ...stepsVariable(system),

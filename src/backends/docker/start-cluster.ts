@@ -64,7 +64,10 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
     const onUnexpectedExit = async (node: NodeContainer, end: UnexpectedExit) =>
       await cluster?.onUnexpectedExit(node, end);
     const specOf = (id: NodeId, systemOptions = options.systemOptions) =>
-      nodeSpec({ ...options, systemOptions }, { id, run, images: ownImages.get(id) ?? images, labels, keys });
+      nodeSpec(
+        { ...options, systemOptions },
+        { id, firstOptions: options.systemOptions, run, images: ownImages.get(id) ?? images, labels, keys },
+      );
     const nodeSpecs = options.nodes.map((id) => specOf(id));
     const companionSpecs = others.map((other, index) => companionSpec(options, { ...other, index, run, labels }));
     const tools = [...nodeSpecs, ...companionSpecs].some(({ foreign }) => foreign);

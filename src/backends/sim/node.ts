@@ -1,4 +1,6 @@
 import type { HostRequest, Respond } from '../../consensus/node/host.js';
+import type { OptionsSchema } from '../../core/contracts/options.js';
+import { withChanges } from '../../core/contracts/program-options.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -49,8 +51,8 @@ export abstract class SimNode {
   incarnation = 0;
   /** Connections whose requests the current process has not answered yet. */
   readonly connections = new Set<Connection>();
-  /** Options that differ from those of the run, from the next process on. */
-  changedOptions: OptionValues = {};
+  /** Changes of the run's options, the latest last. They apply from the next process on. */
+  changedOptions: readonly OptionValues[] = [];
   /** How its processes behave as traitors; undefined while they are honest. */
   protected plan: TraitorPlan | undefined;
   private paused = false;
@@ -61,6 +63,7 @@ export abstract class SimNode {
     readonly id: NodeId,
     random: Random,
     private readonly originalOptions: OptionValues,
+    private readonly schema: Pick<OptionsSchema, 'shape'> = { shape: {} },
   ) {
     this.clock = new NodeClock(world, this);
     this.disk = new SimDisk(world, random.fork('disk'));
@@ -72,7 +75,7 @@ export abstract class SimNode {
 
   /** The system's options for the next process. */
   get options(): OptionValues {
-    return { ...this.originalOptions, ...this.changedOptions };
+    return withChanges(this.schema, this.originalOptions, ...this.changedOptions);
   }
 
   abstract get alive(): boolean;

@@ -51,8 +51,13 @@ export async function showingProgress<T>(
   const heartbeat = new Heartbeat({ file: stderr.fd, end: live ? '' : '\n' }, latest, quietMs, firstMs);
   const writtenMs = () => Math.max(session.progressWrittenMs, heartbeat.writtenMs);
   const builds: string[] = [];
-  const waitingLine = (): string =>
-    builds[0] === undefined ? latest : start + printable(live ? builds[0].slice(0, stream.columns - 1) : builds[0]);
+  const steps = new Map<string, string>();
+  const waitingLine = (): string => {
+    const [build] = builds;
+    if (build === undefined) return latest;
+    const text = steps.has(build) ? `${build}: ${steps.get(build)}` : build;
+    return start + printable(live ? text.slice(0, stream.columns - 1) : text);
+  };
   const stream = {
     isTTY: stderr.isTTY,
     get columns() {
@@ -73,7 +78,8 @@ export async function showingProgress<T>(
   // The stream limits the lines of a log itself, because those of the heartbeat count too.
   const view = progressView(stream, { nowMs: () => performance.now() }, 0);
   const stopWatching = watchBuilds((build) => {
-    if (!build.isOver) builds.push(build.doing);
+    if (build.step !== undefined) steps.set(build.doing, build.step);
+    else if (!build.isOver) builds.push(build.doing);
     else if (builds.includes(build.doing)) builds.splice(builds.indexOf(build.doing), 1);
     heartbeat.replace(waitingLine());
   });

@@ -1,6 +1,13 @@
 import { AssayError } from '../kernel/errors.js';
 import type { ProgramNode } from './program.js';
-import type { ContainerNode, GuestServer, HostedNode, System } from './system.js';
+import {
+  type ContainerNode,
+  type GuestServer,
+  type HostedNode,
+  imageOf,
+  type ServerImage,
+  type System,
+} from './system.js';
 import { type BackendTraits, traitsByName } from './traits.js';
 
 type WithNode = Pick<System, 'name' | 'node'>;
@@ -18,7 +25,7 @@ export interface NodeTraits {
   readonly program?: ProgramNode;
   /** Present if the node is a server that the simulator can run. */
   readonly guest?: GuestServer;
-  /** Present if the simulator can run the node from its image. It does so only if the user asks for the simulator. */
+  /** Present if the simulator can run the node from its image. See {@link usualBackendsOf} for when it does. */
   readonly image?: ContainerNode;
   readonly runsInContainer: boolean;
 }
@@ -67,12 +74,18 @@ export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTra
   // Test commands choose what they do themselves, so only the simulator can repeat a failure of theirs.
   if (image && system.lacksClient) return ['sim', 'docker'];
   try {
+    if (image && runsOnHost(imageOf(image, [system.options.parse(given)]))) return ['sim', 'docker'];
     const { file = '', lockStep, native, simulated } = program?.program(system.options.parse(given)) ?? {};
     return (simulated ?? (lockStep || native || file.endsWith('.wasm'))) ? ['sim'] : backends;
   } catch {
     // Ignore invalid options here, and use the usual backends: planning the run reports the error.
     return backends;
   }
+}
+
+/** Whether the simulator uses this machine's files in place of the image, even if there is an engine. */
+export function runsOnHost(image: ServerImage): boolean {
+  return 'runsOnHost' in image && image.runsOnHost === true;
 }
 
 /** Where the system runs unless the user names a backend. */

@@ -131,6 +131,37 @@ export interface ImageRecipe {
   readonly copy?: Readonly<Record<string, string | URL>>;
   /** Shell commands that run as root once packages and files are there. */
   readonly run?: readonly string[];
+  /** Programs that Assay builds on this machine and then copies, by their absolute path in the image. */
+  readonly programs?: Readonly<Record<string, ProgramOverRelease>>;
+  /**
+   * Whether `packages` and `run` install only what this machine has too, such as Java. The simulator then uses this
+   * machine's files, needs no Docker, and is the default backend. Default: false.
+   */
+  readonly runsOnHost?: boolean;
+}
+
+/** A program in Go, Rust or Java that is built over one release of a published package. */
+export interface ProgramOverRelease {
+  /**
+   * A file URL, or a path from the current folder. Its manifest decides the tool and the result:
+   * - `go.mod`: the binary of the folder's package.
+   * - `Cargo.toml`: the binary named `server`.
+   * - `pom.xml`: the folder `target/lib`, which `mvn package` must fill. Maven gets the property `release.version`.
+   */
+  readonly folder: string | URL;
+  /** The Go module, the crate, or Maven's `group:artifact`. */
+  readonly package: string;
+  /** Its version, such as `3.7.4`. */
+  readonly release: string;
+}
+
+/** What a node's command may depend on. */
+export interface CommandContext<Options = unknown> {
+  readonly id: NodeId;
+  readonly nodes: readonly NodeId[];
+  readonly options: Options;
+  /** For a node with an image: the options before any upgrade. Default: `options`. */
+  readonly firstOptions?: Options;
 }
 
 /** An image that Assay builds from a Dockerfile, on top of its tools image. */
@@ -239,7 +270,7 @@ export interface ContainerNode {
    */
   readonly image: ServerImage | ((versions: readonly unknown[]) => ServerImage);
   /** The command line and environment variables of one node. Nodes reach each other by their ids as host names. */
-  command(context: { id: NodeId; nodes: readonly NodeId[]; options: unknown }): NodeCommand;
+  command(context: CommandContext): NodeCommand;
   /** TCP port inside the container that clients use. */
   readonly clientPort: number;
   /** Further TCP ports that clients use, by name: `{ sentinel: 26379 }`. {@link ClientContext.address} finds them. */

@@ -28,8 +28,10 @@ export interface Upgrades<Options = never> {
    * Asks a server in a container which option values it runs with. Undefined if the server does not answer. After an
    * upgrade, the probe compares the reported options with the requested ones, and trusts the server's command line for
    * the rest. Assay's own nodes always report all options.
+   *
+   * @param wanted the values that it should have, in case one value has several names
    */
-  reported?(requests: Requests, node: NodeId): Promise<OptionValues | undefined>;
+  reported?(requests: Requests, node: NodeId, wanted?: OptionValues): Promise<OptionValues | undefined>;
 }
 
 /** Formats option values: "messageVersion = 1, reads = lease". */

@@ -7,14 +7,18 @@ interface BuildEvent {
   /** A phrase such as "building the Docker image assay-etcd". */
   readonly doing: string;
   readonly isOver: boolean;
+  /** Set if the build has begun earlier, and has now reached this step: "Compiling tokio v1.55.0". */
+  readonly step?: string;
 }
 
+export type OnStep = (step: string) => void;
+
 /** Performs a slow step whose result is cached, and reports its start and its end to {@link watchBuilds}. */
-export async function announcingBuild<T>(doing: string, build: () => Promise<T>): Promise<T> {
+export async function announcingBuild<T>(doing: string, build: (onStep: OnStep) => Promise<T>): Promise<T> {
   const channel = new BroadcastChannel(CHANNEL).unref();
   channel.postMessage({ doing, isOver: false } satisfies BuildEvent);
   try {
-    return await build();
+    return await build((step) => channel.postMessage({ doing, isOver: false, step } satisfies BuildEvent));
   } finally {
     channel.postMessage({ doing, isOver: true } satisfies BuildEvent);
     channel.close();

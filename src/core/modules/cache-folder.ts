@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { makeFolder } from '../reading/files.js';
 
@@ -11,4 +11,9 @@ export function cacheFolder(): string {
   const { uid, mode } = statSync(folder);
   if (uid !== user || (mode & 0o022) !== 0) throw new Error(`other users can write to ${folder}`);
   return folder;
+}
+
+/** A path in the user's cache, for builds that are worth keeping after a reboot. */
+export function lastingCacheFolder(...names: readonly string[]): string {
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'assay', ...names);
 }

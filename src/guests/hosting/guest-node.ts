@@ -125,7 +125,7 @@ export class GuestNode extends SimNode {
     readonly role: Role,
     readonly host = cluster.tcp.host(id) as Host,
   ) {
-    super(cluster.world, id, random, cluster.options.systemOptions as OptionValues);
+    super(cluster.world, id, random, cluster.options.systemOptions as OptionValues, cluster.options.system.options);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
     this.restarts = new Restarts(id, role.tiesOf?.(id) ?? {}, {
       ...cluster.options,

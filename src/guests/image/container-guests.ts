@@ -31,7 +31,8 @@ export class ContainerGuests extends Servers {
     const { container, context } = this;
     const id = originalOf(machine);
     const source = this.roots.get(id) as NonNullable<ReturnType<Roots['get']>>;
-    const command = container.command({ id, nodes: context.options.nodes, options });
+    const { nodes, systemOptions: firstOptions } = context.options;
+    const command = container.command({ id, nodes, options, firstOptions });
     // Outside `perNode`, a field of that name is the adapter's own.
     const { volumes = [], postStart = [] } = this.tiesOf(id) ?? {};
     return launchOfImage(this.node(machine), source, command, { ...forNode(container, id), volumes, postStart });

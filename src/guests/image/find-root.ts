@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { exportImage } from '../../backends/docker/containers/image-export.js';
 import { Engine, findEngine } from '../../backends/docker/engine/engine.js';
 import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
+import { withBuiltPrograms } from '../../backends/releases/build-release.js';
+import { runsOnHost } from '../../core/contracts/node-traits.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild } from '../../core/modules/builds.js';
@@ -38,7 +40,8 @@ const found = new Map<string, Promise<Found>>();
 
 /**
  * Finds the root file system for a node. It prefers the image that the engine has or builds. Without an engine it falls
- * back to the image last unpacked for this description, and then to this machine's own files.
+ * back to the image last unpacked for this description, and then to this machine's own files. For a recipe that
+ * `runsOnHost`, those come first.
  *
  * @throws AssayError `no-engine` if none of them is there, `unsupported` if the supervisor cannot run it, and what building an image throws
  */
@@ -64,7 +67,7 @@ export async function requireFindable(wanted: Wanted): Promise<void> {
   await workingSupervisor();
   // An archive has its images, and packing must not take the engine's settings for files of the project.
   if (archived('images') || host.observer) return;
-  if (!((await findEngine()) instanceof Engine)) await findRoot(wanted);
+  if (runsOnHost(wanted.image) || !((await findEngine()) instanceof Engine)) await findRoot(wanted);
 }
 
 function keyOf({ image, program }: Wanted): string {
@@ -83,15 +86,20 @@ async function lookFor(wanted: Wanted): Promise<Found> {
 }
 
 async function sourceOf(wanted: Wanted): Promise<CachedImage | StandIn> {
-  const { system, image, program } = wanted;
+  const { system, program } = wanted;
+  const handed = handedOver(wanted.image);
+  if (handed) return handed;
+  const image = await withBuiltPrograms(wanted.image);
   const description = descriptionOf(system, image);
+  const onHost = runsOnHost(image) && (await standInFor(image, program, description));
+  if (typeof onHost === 'object') return onHost;
   const engine = await findEngine();
   if (engine instanceof Engine) {
     const unpacked = await fromEngine(engine, wanted);
     remember(description, unpacked);
     return unpacked;
   }
-  const root = handedOver(image) ?? rememberedImage(description) ?? (await standInFor(image, program, description));
+  const root = rememberedImage(description) ?? (await standInFor(image, program, description));
   if (typeof root !== 'string') return root;
   if (process.env[IN_CONTAINER]) {
     const what = `Assay runs in a container and cannot load another image there. It has only the images that ${system} uses with the given options`;

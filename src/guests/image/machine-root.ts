@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { execa } from 'execa';
 import { localPath } from '../../backends/docker/containers/image-recipe.js';
 import { findInPath } from '../../backends/process/command.js';
+import { runsOnHost } from '../../core/contracts/node-traits.js';
 import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
 import { isFile } from '../../core/reading/files.js';
 import { onThisMachine } from '../archive/host.js';
@@ -48,7 +49,7 @@ export async function standInFor(image: ServerImage, name: string, description: 
   const file = brought ?? (name.includes('/') ? name : findInPath(name));
   if (file === undefined || (brought === undefined && !isFile(file))) return `this machine has no program ${name}`;
   const isOwnServer = brought !== undefined && brought in copy;
-  const missing = isOwnServer ? undefined : await missingPackage(packages);
+  const missing = isOwnServer || runsOnHost(image) ? undefined : await missingPackage(packages);
   if (missing !== undefined) return `this machine lacks the package ${missing}`;
   const hash = createHash('sha256').update(description);
   if (brought === undefined) hash.update(readFileSync(file));

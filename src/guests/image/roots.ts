@@ -24,7 +24,7 @@ export async function rootsOf(
   for (const id of nodes) {
     const image = imageOf(forNode(container, id), versions);
     const find = (version: unknown) => {
-      const [program = ''] = container.command({ id, nodes, options: version }).command;
+      const [program = ''] = container.command({ id, nodes, options: version, firstOptions: versions[0] }).command;
       return findRoot({ system: system.name, image, program, onProgress });
     };
     roots.set(id, { image, root: await find(options.systemOptions) });
@@ -42,7 +42,7 @@ export async function whyNoOtherVersion(
 ): Promise<string | undefined> {
   const other = system.upgrades?.otherVersion(options as never);
   if (other === undefined) return undefined;
-  const versions = versionsOf({ systemOptions: options, upgrades: [other] });
+  const versions = versionsOf({ system, systemOptions: options, upgrades: [other] });
   try {
     await requireRoot(system, container, versions.at(-1), versions);
   } catch (error) {
@@ -67,7 +67,7 @@ export async function requireRoot(
   const id = nodes[0] as NodeId;
   const image = imageOf(forNode(container, id), versions);
   if ('copy' in image && !archived('images')) requireCopies(system.name, image);
-  const [program = ''] = container.command({ id, nodes, options }).command;
+  const [program = ''] = container.command({ id, nodes, options, firstOptions: versions[0] }).command;
   try {
     await requireFindable({ system: system.name, image, program, onProgress: () => {} });
   } catch (error) {

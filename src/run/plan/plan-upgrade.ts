@@ -1,4 +1,5 @@
 import type { Nemesis } from '../../core/contracts/nemesis.js';
+import { withChanges } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
@@ -47,7 +48,11 @@ export function planUpgrade(
       `It can change: ${upgrades.options.join(', ')}.`,
     );
   }
-  const parsed = parseOptions(`system ${system.name}`, system.options, { ...run.systemOptions, ...changes });
+  const parsed = parseOptions(
+    `system ${system.name}`,
+    system.options,
+    withChanges(system.options, run.systemOptions, changes),
+  );
   validateRunOptions(system, parsed, run, traits);
   return Object.fromEntries(Object.keys(changes).map((name) => [name, parsed[name]]));
 }

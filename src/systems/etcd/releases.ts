@@ -1,19 +1,31 @@
-import type { NodeId, OptionValues, Requests, ServerImage } from 'assay/plugin';
+import type { CommandContext, NodeId, OptionValues, Requests, ServerImage } from 'assay/plugin';
+import { DEBIAN, type Released, Releases, VERSION } from '../shared/releases.js';
 
-/** The Debian release of Assay's own images, which already include that release's etcd. */
-export const OWN_RELEASE = 'bookworm';
 /** Maps the version that a member reports to a stable Debian release. Later releases ship other 3.5 versions. */
-const RELEASES: Readonly<Record<string, string>> = { '3.4.23': OWN_RELEASE, '3.5.16': 'trixie' };
+const IN_DEBIAN: Readonly<Record<string, string>> = { '3.4.23': DEBIAN, '3.5.16': 'trixie' };
 
-/** The path of a release's etcd binary in an image built by {@link etcdImage}. */
-export function programOf(release: string): string {
-  return release === OWN_RELEASE ? 'etcd' : `/opt/etcd-${release}/usr/bin/etcd`;
+export const releases = new Releases({
+  program: { folder: 'etcd', package: 'go.etcd.io/etcd/server/v3' },
+  path: '/usr/local/bin/etcd',
+  needs: (path) => ({ run: [`${path.replace('/usr/local/bin/', '')} --version`] }),
+  debian: (names) => ({ packages: ['etcd-server'], run: names.filter((name) => name !== DEBIAN).map(installation) }),
+});
+
+/** An image with each of these versions. Assay's own image of etcd has Debian's usual package. */
+export function etcdImage(versions: readonly unknown[]): ServerImage {
+  const isUsual = ({ image, bin, release = DEBIAN }: Released): boolean =>
+    release === DEBIAN && (image ?? bin) === undefined;
+  return versions.map(Object).every(isUsual) ? { target: 'etcd' } : releases.image(versions);
 }
 
-/** An image with the etcd of each of these Debian releases. */
-export function etcdImage(releases: readonly string[]): ServerImage {
-  const others = [...new Set(releases)].filter((release) => release !== OWN_RELEASE);
-  return others.length === 0 ? { target: 'etcd' } : { packages: ['etcd-server'], run: others.map(installation) };
+/** A node's binary in {@link etcdImage}. */
+export function programOf(context: CommandContext): string {
+  const { release = DEBIAN }: Released = Object(context.options);
+  return release === DEBIAN || VERSION.test(release) ? releases.programOf(context, '/usr/bin/etcd') : unpacked(release);
+}
+
+function unpacked(release: string): string {
+  return `/opt/etcd-${release}/usr/bin/etcd`;
 }
 
 /** Unpacks another release's etcd package next to the image's own. Both link to the same C library. */
@@ -28,15 +40,19 @@ function installation(release: string): string {
     '}',
     `dpkg -x etcd-server_*.deb /opt/etcd-${release}`,
     'rm -rf "$PWD" $list /var/lib/apt/lists/*',
-    `${programOf(release)} --version`,
+    `${unpacked(release)} --version`,
   ].join('\n');
 }
 
-/** The release that a member runs, by the version that it reports. Empty if no release is known for the version. */
-export async function readRelease(requests: Requests, node: NodeId): Promise<OptionValues | undefined> {
+/** The release that a member runs, named as the wanted one is. Empty if no Debian release is known for its version. */
+export async function readRelease(
+  requests: Requests,
+  node: NodeId,
+  wanted: OptionValues = {},
+): Promise<OptionValues | undefined> {
   const reply = await requests.request(node, { method: 'GET', path: '/version', timeoutMs: 2000 });
   if (reply.kind !== 'answered') return undefined;
-  const [, version = ''] = /"etcdserver":"([\d.]+)/.exec(JSON.stringify(reply.body)) ?? [];
-  const release = RELEASES[version];
+  const [, version = ''] = /"etcdserver":"([^"]+)/.exec(JSON.stringify(reply.body)) ?? [];
+  const release = VERSION.test(String(wanted.release)) ? version : IN_DEBIAN[version];
   return release === undefined ? {} : { release };
 }

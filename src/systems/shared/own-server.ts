@@ -1,6 +1,6 @@
 import { type ImageRecipe, type ServerImage, z } from 'assay/plugin';
 
-/** The options with which a built-in system runs the user's server in place of Debian's. */
+/** The options with which a built-in system runs the user's server. For `--release` and upgrades, see releases.ts. */
 export interface OwnServer {
   readonly image?: string | undefined;
   readonly bin?: string | undefined;
@@ -13,11 +13,17 @@ export interface OwnServer {
  */
 export function ownServerOptions(needs: { readonly image: string; readonly bin: string }) {
   return {
-    image: z.string().min(1).optional().describe(`your own Docker image to test; it must have ${needs.image}`),
+    image: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({ choosesProgram: true })
+      .describe(`your own Docker image to test; it must have ${needs.image}`),
     bin: z
       .string()
       .min(1)
       .optional()
+      .meta({ choosesProgram: true })
       .describe(`path to your own ${needs.bin}, built for Debian on the Docker host's architecture`),
   };
 }

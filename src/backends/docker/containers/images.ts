@@ -4,6 +4,7 @@ import { imageOf, type ServerImage, type System } from '../../../core/contracts/
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { dockerScript, packageFolder, runsFromSource } from '../../package-files.js';
+import { withBuiltPrograms } from '../../releases/build-release.js';
 import type { Engine } from '../engine/engine.js';
 import { traitsOfEngine } from '../engine/traits.js';
 import { serverOf } from '../server.js';
@@ -149,8 +150,12 @@ export async function serverImageOf(
     if (!build) await ensurePulled(engine, { name, wayOut }, onProgress);
     return { tag: build ? await ensureOwnBuild(engine, { system, name, build }, onProgress) : name, base: name };
   }
+  const built = await withBuiltPrograms(image);
   const tools = await ensureImage(engine, 'tools', onProgress);
-  return { tag: await ensureAdapterImage(engine, { system, image, tools: tools.tag }, onProgress), base: tools.base };
+  return {
+    tag: await ensureAdapterImage(engine, { system, image: built, tools: tools.tag }, onProgress),
+    base: tools.base,
+  };
 }
 
 let bundled: Uint8Array | undefined;

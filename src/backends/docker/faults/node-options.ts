@@ -1,4 +1,5 @@
 import { nodeTraitsOf } from '../../../core/contracts/node-traits.js';
+import { withChanges } from '../../../core/contracts/program-options.js';
 import type { System } from '../../../core/contracts/system.js';
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
@@ -42,7 +43,7 @@ export class NodeOptions {
 
   private async restart(changed: readonly string[]): Promise<ProbeResult> {
     const { node, ports } = this;
-    const options: OptionValues = Object.assign({}, ports.original, ...this.changes.values());
+    const options: OptionValues = withChanges(ports.system.options, ports.original, ...this.changes.values());
     const hold = await node.hold('down');
     ports.onDown(node.id);
     await node.changeCommand(ports.commandOf(node.id, options));
@@ -62,14 +63,14 @@ export class NodeOptions {
         detail: `${id} is ${state}: another fault holds it; its next start has the new options`,
       };
     }
-    const { confirmed, detail } = checkOptions(await this.reported(), wanted);
+    const { confirmed, detail } = checkOptions(await this.reported(wanted), wanted);
     return { confirmed, detail: `${id} ${detail}` };
   }
 
-  private async reported(): Promise<unknown> {
+  private async reported(wanted: OptionValues): Promise<unknown> {
     const { system, requests } = this.ports;
     if (!nodeTraitsOf(system).hosted) {
-      return system.upgrades?.reported ? await system.upgrades.reported(requests, this.node.id) : {};
+      return system.upgrades?.reported ? await system.upgrades.reported(requests, this.node.id, wanted) : {};
     }
     const reply = await requests.request(this.node.id, { method: 'GET', path: '/options', timeoutMs: TIMEOUT_MS });
     return reply.kind === 'answered' ? reply.body : undefined;

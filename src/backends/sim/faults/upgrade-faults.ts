@@ -13,7 +13,7 @@ const ATTEMPTS = 3;
 export function upgradeNodes(machines: Machines, ids: readonly NodeId[], options: OptionValues): ActiveFault {
   const removals = machines.of(ids).map(({ faults }) => addTo(faults.options, options));
   const restart = async () => {
-    for (const { node, faults } of machines.of(ids)) node.changedOptions = Object.assign({}, ...faults.options);
+    for (const { node, faults } of machines.of(ids)) node.changedOptions = [...faults.options];
     const restarted = await killNodes(machines, ids).undo();
     if (!restarted.confirmed) return restarted;
     return await machines.probe(ids, (machine) => probeOptions(machines, machine, Object.keys(options)));

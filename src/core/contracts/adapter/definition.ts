@@ -1,9 +1,9 @@
 import type { z } from 'zod';
-import type { NodeId } from '../../kernel/ids.js';
 import type { FaultKind } from '../../ports/faults.js';
 import type { OptionsSchema } from '../options.js';
 import type { ProgramNode } from '../program.js';
 import type {
+  CommandContext,
   ContainerNode,
   GuestServer,
   HostedNode,
@@ -52,7 +52,7 @@ interface ServerDefinition<Options>
    * What a node runs. Nodes reach each other by their ids as host names. Default: the program without arguments, or a
    * named image's own command.
    */
-  readonly command?: ByOptions<{ id: NodeId; nodes: readonly NodeId[]; options: Options }, WrittenCommand>;
+  readonly command?: ByOptions<CommandContext<Options>, WrittenCommand>;
   /** The TCP port that `client` and `status` use. */
   readonly clientPort?: ByOptions<Options, number>;
 }

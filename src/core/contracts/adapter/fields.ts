@@ -208,6 +208,8 @@ const IMAGE = either(
     files: OBJECT,
     copy: OBJECT,
     run: TEXTS,
+    programs: OBJECT,
+    runsOnHost: FLAG,
     dockerfile: FILE,
     target: TEXT,
   }),

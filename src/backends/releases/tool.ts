@@ -1,0 +1,81 @@
+import { stripVTControlCharacters } from 'node:util';
+import { execa } from 'execa';
+import type { ProgramOverRelease } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { OnStep } from '../../core/modules/builds.js';
+
+export interface Job extends Omit<ProgramOverRelease, 'folder'> {
+  /** A copy of the program's sources, which the tool may change. */
+  readonly folder: string;
+  readonly onStep?: OnStep;
+}
+
+/** A language's build tool. */
+export interface Tool {
+  readonly command: string;
+  readonly manifest: string;
+  readonly howToInstall: string;
+  /** What its output looks like. */
+  readonly says: {
+    /** A line of progress. Its first group is shown. */
+    readonly step: RegExp;
+    readonly offline: RegExp;
+    readonly noSuchVersion: RegExp;
+    readonly tooOld: RegExp;
+  };
+  /** Tells where to see a package's versions. */
+  howToList(name: string): string;
+  /** Returns the path of the built file or folder. */
+  build(job: Job): Promise<string>;
+}
+
+const LINES_SHOWN = 12;
+
+/**
+ * Runs the tool in the job's folder, and reports its progress.
+ *
+ * @returns its standard output
+ * @throws AssayError `unsupported` if the tool is missing or fails
+ */
+export async function runTool(
+  tool: Tool,
+  job: Job,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const said: string[] = [];
+  function* watch(text: unknown): Generator<string> {
+    const line = stripVTControlCharacters(String(text));
+    const step = tool.says.step.exec(line)?.[1];
+    if (step !== undefined) job.onStep?.(step);
+    // Lines of JSON are for the caller.
+    else if (/^\s*[^\s{]/.test(line)) said.push(line);
+    yield line;
+  }
+  const settings = { cwd: job.folder, env, stdin: 'ignore', stdout: watch, stderr: watch, reject: false } as const;
+  const { failed, code, signal, stdout } = await execa(tool.command, args, settings);
+  if (!failed) return stdout;
+  const what = `Assay cannot build its program over ${job.package} ${job.release}`;
+  if (code === 'ENOENT')
+    throw new AssayError('unsupported', `${what}, because there is no command \`${tool.command}\``, tool.howToInstall);
+  if (signal) throw new AssayError('unsupported', `${what}, because ${signal} ended ${tool.command}`, 'Try again.');
+  const [why, wayOut] = explain(tool, job, said.join('\n'));
+  const firstError = Math.max(
+    0,
+    said.findIndex((line) => /^\[?error/i.test(line)),
+  );
+  const shown = said.slice(firstError, firstError + LINES_SHOWN);
+  throw new AssayError('unsupported', [`${what}, because ${why}:`, ...shown].join('\n'), wayOut);
+}
+
+function explain({ command, says, howToList }: Tool, job: Job, output: string): [why: string, wayOut: string] {
+  if (says.offline.test(output))
+    return [`${command} cannot reach its registry`, `Check the network, and the proxy settings of ${command}.`];
+  if (says.tooOld.test(output))
+    return ['your toolchain is too old for it', 'Update the toolchain, or choose an older --release.'];
+  if (says.noSuchVersion.test(output)) {
+    const why = 'the registry does not serve that version, or one of its dependencies';
+    return [why, `Choose another --release. ${howToList(job.package)}`];
+  }
+  return [`${command} failed`, 'If the program does not compile with this release, choose another --release.'];
+}
