@@ -7,6 +7,7 @@ import { AssayError } from '../core/kernel/errors.js';
 import { isFolder, readPart } from '../core/reading/files.js';
 import { archived, askHost, host, onThisMachine } from './archive/host.js';
 import type { GuestProgram } from './guest.js';
+import { nodeLimits } from './node-limits.js';
 
 /** One way of running programs in the simulator, such as WebAssembly. Its code is loaded on demand. */
 interface Way {
@@ -54,6 +55,8 @@ const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest:
 /** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
 export async function loadGuest(program: Program): Promise<GuestProgram> {
   const { file, args, lockStep } = program;
+  // A malformed limit is refused before the run begins.
+  nodeLimits();
   // Reject a missing file only if its name looks like a path: a plain word may be a command in PATH.
   if (!archived('machine') && !existsSync(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
     throw new AssayError(

@@ -23,7 +23,7 @@ export interface Fate {
 /** Is told of each change that a process is about to make, ahead of the world. */
 export interface DiskObserver {
   beforeNaming(namings: readonly Naming[], time: Fate): void;
-  beforeChange(file: File, change: Pick<FileChange, 'offset' | 'bytes'>, time: Fate): void;
+  beforeChange(file: File, change: Omit<FileChange, 'number'>, time: Fate): void;
 }
 
 /**

@@ -10,6 +10,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
 import type { Boot } from '../boot.js';
 import type { Equipment, Guest, GuestProgram, Halt, Kernel, Machine, Spawned } from '../guest.js';
+import { filledDisk, nodeLimits } from '../node-limits.js';
 import type { Sight } from '../sight.js';
 import type { Caveats } from './caveats.js';
 
@@ -96,6 +97,8 @@ export class GuestProcess implements Machine {
   private readonly orders: ((guest: Guest) => void)[] = [];
   private readonly spawned = new Set<Spawned>();
   private outputBytes = 0;
+  private readonly limits = nodeLimits();
+  private hasFilledDisk = false;
   private shownUs: Micros = 0;
   private turnUs: Micros = COST_US.turn;
   private alarm: { readonly untilUs: Micros; readonly timer: unknown } | undefined;
@@ -120,6 +123,10 @@ export class GuestProcess implements Machine {
       time,
       wallUs: () => this.wallUs(),
       onStep: onDiskStep,
+      exceedsLimit: (usedBytes) => {
+        this.hasFilledDisk ||= usedBytes > this.limits.diskMiB * 2 ** 20;
+        return this.hasFilledDisk;
+      },
       outlets: context.outlets,
     });
     this.streams = new ProcessStreams(tcp, host, time);
@@ -287,6 +294,7 @@ export class GuestProcess implements Machine {
   }
 
   private withinLimits(halt: Halt): Halt {
+    if (this.hasFilledDisk) return { kind: 'unsupported', ...filledDisk(this.limits) };
     if (halt.kind !== 'waits') return halt;
     if (this.floods()) {
       const what = `wrote more than ${MOST_BYTES_TEXT}, or made more than ${MOST.effects} writes, without waiting for input or a timer`;

@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
+import { BLOCK } from '../../backends/sim/files/bytes.js';
 import type { Inode } from '../../backends/sim/files/names.js';
 import type { Opened, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import { invariant } from '../../core/kernel/errors.js';
-import { SystemError } from '../../core/ports/system-error.js';
+import type { SystemError } from '../../core/ports/system-error.js';
 import { SHARED_MEMORY } from '../boot.js';
 import type { Kernel } from '../guest.js';
 import { attributesOf } from './attributes.js';
@@ -14,8 +15,6 @@ const MODE = { type: 0o170000, folder: 0o040000, file: 0o100000, link: 0o120000 
 
 /** Keeps the simulator's disk and its /dev/shm the same as the supervisor's real files. */
 export class Mirror {
-  /** Whether the program tried to make a file larger than the simulator allows. */
-  hasOutgrown = false;
   /** By the numbers that messages give them. */
   private readonly opened = new Map<number, Opened>();
 
@@ -49,7 +48,6 @@ export class Mirror {
     try {
       return this.change(report) ?? 0;
     } catch (error) {
-      this.hasOutgrown ||= error instanceof SystemError && error.code === 'EFBIG';
       if (!report.isQuestion) throw error;
       return resultOf(error);
     }
@@ -73,7 +71,10 @@ export class Mirror {
       const { current } = inode;
       const isUnbuffered = opened.outlet?.offDisk?.isUnbuffered === true;
       const isDamaged = inode.flippedBits > 0;
-      this.wire.send('putFile', { ...common, size: current.size, content: current.written, isUnbuffered, isDamaged });
+      const { size } = current;
+      const content = current.read(0, Math.min(BLOCK, current.writtenSize));
+      this.wire.send('putFile', { ...common, size, content, isUnbuffered, isDamaged });
+      for (const extent of current.extents(BLOCK)) this.wire.send('patchFile', { ...common, size, ...extent });
       return;
     }
     this.wire.send('putFile', common);

@@ -34,12 +34,6 @@ const STREAMS_OF_PROGRAM = 3;
 /** After the last, pids begin again at the first. */
 const PIDS = { first: 300, last: 30_000 } as const;
 
-const OUTGROWN: Halt = {
-  kind: 'unsupported',
-  what: 'wants a file of more than 256 MiB',
-  wayOut: 'Configure the program to use smaller segments or to preallocate less.',
-};
-
 type LastReport = Report<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;
 
 /** The middle of a turn, in which the supervisor waits for a debugger. Its bytes last until the process is inspected. */
@@ -119,7 +113,7 @@ export class NativeProcess implements Guest {
     const halt = this.haltOf(this.serve());
     mounts?.endTurn();
     if (mounts?.limit) return { kind: 'unsupported', ...mounts.limit };
-    return this.mirror.hasOutgrown ? OUTGROWN : halt;
+    return halt;
   }
 
   spawn(spawned: Spawned): RunningProgram {

@@ -4,6 +4,7 @@ import { thisArchitecture } from '../../backends/architecture.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { readNow, takePipes } from '../lock-step/pipes.js';
+import { nodeLimits } from '../node-limits.js';
 import { type Build, buildSupervisor } from './build.js';
 import { refuseEmulator } from './emulator.js';
 import { ERROR } from './errno.js';
@@ -26,13 +27,15 @@ export class Supervisor {
   private readonly stderr: number;
 
   constructor({ supervisor, vdso }: Build) {
+    const { memoryMiB, diskMiB, threads } = nodeLimits();
+    const args = [vdso, memoryMiB, diskMiB, threads].map(String);
     const { ours, childs } = takePipes();
     // Reopen our ends through /proc to get blocking descriptors; the originals are non-blocking.
     this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
     this.stderr = ours[2];
     // The supervisor exits when its stdin closes, however Assay ends. A spawn error is ignored here: the first message
     // will find the pipes closed.
-    spawn(supervisor, [vdso], { stdio: [...childs], env: {}, detached: true }).on('error', () => {});
+    spawn(supervisor, args, { stdio: [...childs], env: {}, detached: true }).on('error', () => {});
     for (const descriptor of [...childs, ours[0], ours[1]]) closeSync(descriptor);
   }
 

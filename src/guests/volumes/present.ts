@@ -1,6 +1,7 @@
 import type { DiskObserver, Fate } from '../../backends/sim/disk.js';
+import type { Extent } from '../../backends/sim/files/bytes.js';
 import type { File } from '../../backends/sim/files/file.js';
-import type { FileChange } from '../../backends/sim/files/file-change.js';
+import { endOf, type FileChange } from '../../backends/sim/files/file-change.js';
 import type { Folder, Inode, Naming } from '../../backends/sim/files/names.js';
 
 /** How a folder or a file was before a change. */
@@ -10,9 +11,10 @@ type Before =
       readonly of: File;
       readonly version: number;
       readonly size: number;
-      readonly offset: number;
-      readonly bytes: Uint8Array;
-      readonly isCut: boolean;
+      /** The range that was changed, and what it held. */
+      readonly from: number;
+      readonly to: number;
+      readonly extents: readonly Extent[];
     };
 
 /**
@@ -31,13 +33,11 @@ export class Present implements DiskObserver {
     }
   }
 
-  beforeChange(file: File, { offset, bytes }: Pick<FileChange, 'offset' | 'bytes'>, time: Fate): void {
+  beforeChange(file: File, change: Omit<FileChange, 'number'>, time: Fate): void {
     const { current } = file;
-    const replaced = bytes ? current.read(offset, bytes.length) : current.written.slice(offset);
-    this.hide(
-      { of: file, version: current.keepVersions(), size: current.size, offset, bytes: replaced, isCut: !bytes },
-      time,
-    );
+    const [from, to] = [change.offset, endOf(change)];
+    const extents = [...current.extents(from, to)];
+    this.hide({ of: file, version: current.keepVersions(), size: current.size, from, to, extents }, time);
   }
 
   /** Whether the process has changed it ahead of the world. */
@@ -64,12 +64,14 @@ export class Present implements DiskObserver {
 
   read(file: File, from: number, to: number): Uint8Array {
     const bytes = new Uint8Array(to - from);
-    bytes.set(file.current.written.subarray(from, to));
+    bytes.set(file.current.read(from, to - from));
     for (const before of this.ahead.toReversed()) {
-      if (before.of !== file || !('bytes' in before)) continue;
-      if (before.isCut) bytes.fill(0, Math.max(0, before.offset - from));
-      const [start, end] = [Math.max(from, before.offset), Math.min(to, before.offset + before.bytes.length)];
-      if (start < end) bytes.set(before.bytes.subarray(start - before.offset, end - before.offset), start - from);
+      if (before.of !== file || !('extents' in before)) continue;
+      bytes.fill(0, Math.max(0, before.from - from), Math.max(0, before.to - from));
+      for (const { offset, bytes: held } of before.extents) {
+        const [start, end] = [Math.max(from, offset), Math.min(to, offset + held.length)];
+        if (start < end) bytes.set(held.subarray(start - offset, end - offset), start - from);
+      }
     }
     return bytes;
   }

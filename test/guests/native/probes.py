@@ -113,6 +113,37 @@ def holes(when):
     print(*("folder" if os.path.isdir(name) else read(name).replace("\0", ".") for name in "ab"))
 
 
+def sparse(when):
+    """Uses four pages of a mapped file of 64 GiB, and punches two out again. `later` only looks."""
+    size = 64 << 30
+    file = os.open("sparse", os.O_RDWR | os.O_CREAT)
+    os.ftruncate(file, size)
+    mapped = mmap.mmap(file, size)
+    places = 0, size // 4, size // 2, size - 1
+    if when != "later":
+        for at in places:
+            mapped[at] = 1
+        mapped.flush()
+        libc.fallocate(file, 3, ctypes.c_long(1), ctypes.c_long(size - 2))
+        mapped[size // 2] = 1
+        os.fsync(file)
+    print(*(os.pread(file, 1, at)[0] for at in places))
+
+
+def takes(what):
+    """Takes 4 MiB of files, or four threads."""
+    file = os.open("taken", os.O_RDWR | os.O_CREAT)
+    os.ftruncate(file, 4 * FAR)
+    for at in range(4):
+        if what == "writes":
+            os.write(file, b"x" * FAR)
+        elif what == "stores":
+            mmap.mmap(file, FAR, offset=at * FAR).write(b"x" * FAR)
+        else:
+            threading.Thread(target=signal.pause).start()
+    print("done")
+
+
 def flushes():
     """Calls sync_file_range after the write to one file, and before the write to another."""
     early, late = (os.open(name, os.O_WRONLY | os.O_CREAT) for name in ("early", "late"))

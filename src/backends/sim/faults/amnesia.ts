@@ -33,6 +33,6 @@ function changedFiles(before: FileSystem, after: FileSystem): number {
   const [earlier, later] = [new Map(before.files()), new Map(after.files())];
   return [...new Set([...earlier.keys(), ...later.keys()])].filter((path) => {
     const [one, other] = [earlier.get(path)?.current, later.get(path)?.current];
-    return !one || !other || one.size !== other.size || Buffer.compare(one.written, other.written) !== 0;
+    return !one || !other || !one.equals(other);
   }).length;
 }

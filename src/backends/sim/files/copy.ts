@@ -1,3 +1,4 @@
+import { File } from './file.js';
 import { FileSystem } from './file-system.js';
 import { Folder, type Inode } from './names.js';
 
@@ -26,8 +27,6 @@ export function copyOf(original: Inode, system: FileSystem): Inode {
   const { mode, attributes, modifiedUs } = original;
   if (original.kind === 'folder')
     return Object.assign(new Folder(system.nextNumber(), modifiedUs), { mode, attributes });
-  const file = system.newFile(original.current.written.slice(), modifiedUs);
-  file.change({ number: file.inode, offset: original.current.size });
-  file.sync(file.inode);
-  return Object.assign(file, { mode, attributes });
+  const file = new File(system.nextNumber(), modifiedUs);
+  return Object.assign(file, { mode, attributes, current: original.current.copy(), durable: original.current.copy() });
 }

@@ -5,15 +5,13 @@ import type { Bytes } from './bytes.js';
 /** The unit that a disk writes atomically. */
 export const SECTOR = 512;
 
-/** The unit in which a file system allocates space and writes its cache back. */
-export const BLOCK = 4096;
-
-/** A write of `bytes` at `offset`. Without bytes, the file's size becomes `offset`. */
+/** A write of `bytes` at `offset`, or a hole from there to `holeEnd`. Without either, the file's size becomes `offset`. */
 export interface FileChange {
   /** Sequence number among all changes to the file system. */
   readonly number: number;
   readonly offset: number;
   readonly bytes?: Uint8Array;
+  readonly holeEnd?: number;
   /** When a guest's call made it, if that is known. Only `assay debug` reads it. */
   readonly timeUs?: Micros;
 }
@@ -31,6 +29,7 @@ export interface Append {
 export function apply(content: Bytes, change: FileChange | Append): void {
   if ('appended' in change) content.append(change.appended);
   else if (change.bytes) content.write(change.offset, change.bytes);
+  else if (change.holeEnd) content.punch(change.offset, change.holeEnd);
   else content.resize(change.offset);
 }
 
@@ -44,20 +43,18 @@ export function withOffsets(changes: readonly (FileChange | Append)[], before: B
   });
 }
 
-export function sizeAfter({ offset, bytes }: FileChange, size: number): number {
+export function sizeAfter({ offset, bytes, holeEnd }: FileChange, size: number): number {
+  if (holeEnd) return size;
   return bytes ? Math.max(size, offset + bytes.length) : offset;
+}
+
+/** The offset up to which a change replaces the file's bytes. */
+export function endOf({ offset, bytes, holeEnd }: Omit<FileChange, 'number'>): number {
+  return bytes ? offset + bytes.length : (holeEnd ?? Number.POSITIVE_INFINITY);
 }
 
 /** The part of a write that lies between two offsets, as a list of one write or none. */
 export function partOf({ number, offset, bytes }: FileChange, from: number, to: number): FileWrite[] {
   const [start, end] = [Math.max(from, offset), Math.min(to, offset + (bytes?.length ?? 0))];
   return bytes && start < end ? [{ number, offset: start, bytes: bytes.subarray(start - offset, end - offset) }] : [];
-}
-
-export function blockStart(offset: number): number {
-  return offset - (offset % BLOCK);
-}
-
-export function blockEnd(offset: number): number {
-  return Math.ceil(offset / BLOCK) * BLOCK;
 }

@@ -5,18 +5,8 @@ import type { AimedBytes, LostBytes } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { SyncScope } from '../../../core/ports/files.js';
 import type { Attributes } from './attributes.js';
-import { Bytes } from './bytes.js';
-import {
-  type Append,
-  apply,
-  BLOCK,
-  blockEnd,
-  blockStart,
-  type FileChange,
-  partOf,
-  sizeAfter,
-  withOffsets,
-} from './file-change.js';
+import { BLOCK, Bytes, blockEnd, blockStart } from './bytes.js';
+import { type Append, apply, endOf, type FileChange, partOf, sizeAfter, withOffsets } from './file-change.js';
 import { keepSurvivors, nearestSurvivors } from './surviving-writes.js';
 
 /** Damage to a stored file. */
@@ -61,17 +51,13 @@ export class File {
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   change(change: FileChange): () => void {
     const { current } = this;
-    const { size } = current;
-    const overwritten = change.bytes
-      ? current.read(change.offset, change.bytes.length)
-      : current.written.slice(change.offset);
+    const restore = current.save(change.offset, endOf(change));
     apply(current, change);
     const changes = [change, ...this.dirtyAgain(change)];
     this.unsynced.push(...changes);
     return () => {
       this.unsynced.splice(-changes.length);
-      current.resize(size);
-      current.write(change.offset, overwritten);
+      restore();
     };
   }
 
@@ -109,11 +95,11 @@ export class File {
   syncScope(upTo: number, { dataOnly, range }: SyncScope): number {
     const { durable, unsynced } = this;
     const due = unsynced.filter(({ number }) => number <= upTo);
-    const [size, allocated] = [durable.size, blockEnd(durable.written.length)];
+    const [size, allocated] = [durable.size, blockEnd(durable.writtenSize)];
     if (range) this.syncBlocks(due, blockStart(range.offset), blockEnd(range.offset + range.length));
     else this.sync(upTo);
     // Blocks are allocated when they are written back, which is now.
-    if (durable.size > size || durable.written.length > allocated) return upTo;
+    if (durable.size > size || durable.writtenSize > allocated) return upTo;
     return due.findLast((change) => !dataOnly || !('bytes' in change))?.number ?? 0;
   }
 
@@ -126,7 +112,10 @@ export class File {
         outside.push(...partOf(change, 0, from), ...partOf(change, to, Number.POSITIVE_INFINITY));
       } else {
         apply(this.durable, change);
-        outside = outside.flatMap((write) => partOf(write, 0, change.offset));
+        outside = outside.flatMap((write) => [
+          ...partOf(write, 0, change.offset),
+          ...partOf(write, endOf(change), Number.POSITIVE_INFINITY),
+        ]);
       }
     }
     this.unsynced = [...outside, ...this.unsynced.slice(due.length)];
@@ -144,7 +133,7 @@ export class File {
       const { number, offset, bytes } = change;
       for (let at = blockStart(offset); bytes && at < offset + bytes.length; at += BLOCK) this.staleBlocks.add(at);
       size = sizeAfter(change, size);
-      return { number, offset: size };
+      return change.holeEnd ? change : { number, offset: size };
     });
     this.unsynced = [...sizes, ...later, ...later.flatMap((each) => ('bytes' in each ? this.dirtyAgain(each) : []))];
   }
@@ -162,7 +151,7 @@ export class File {
   flipBit(path: string, random: Random): FlippedBit | undefined {
     // For a Linux program's file, flip only within the written part. These programs preallocate their logs, and would
     // never read a bit in the rest.
-    const size = this.mode === undefined ? this.durable.size : this.durable.written.length;
+    const size = this.mode === undefined ? this.durable.size : this.durable.writtenSize;
     if (size === 0) return undefined;
     const [at, bit] = [random.int(0, size - 1), random.int(0, 7)];
     const good = this.durable.read(at, 1)[0] ?? 0;

@@ -6,9 +6,10 @@ import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
 import type { ProcessTime } from '../process-time.js';
 import type { Attributes } from './attributes.js';
+import { BLOCK, blockEnd, blockStart } from './bytes.js';
 import type { FailingCall } from './failing-call.js';
 import { File } from './file.js';
-import { blockEnd, type FileChange } from './file-change.js';
+import type { FileChange } from './file-change.js';
 import { asFolder } from './file-system.js';
 import { Folder, type Inode, type Naming } from './names.js';
 
@@ -24,7 +25,8 @@ const CHANGE_US = 10;
 
 const OUTLET_US = 2;
 
-const MAX_FILE_BYTES = 256 * 2 ** 20;
+/** The size of ext4's largest file. */
+const MAX_FILE_BYTES = 2 ** 44 - BLOCK;
 
 /** What a process did to its disk. */
 export type DiskStep = NameStep | 'write' | 'truncate' | 'sync';
@@ -56,6 +58,8 @@ interface Context {
   readonly wallUs: () => Micros;
   /** Called when the step has taken effect. */
   readonly onStep: (step: DiskStep, path: string, written?: Uint8Array) => void;
+  /** Whether a file that takes this much room ends the run. Its further changes are dropped until then. */
+  readonly exceedsLimit?: (usedBytes: number) => boolean;
   readonly outlets?: OutletFinder | undefined;
 }
 
@@ -260,10 +264,19 @@ export class Opened implements OpenFile {
     if (!this.context.isFinal) this.context.time.undoIfKilled(() => Object.assign(inode, before));
   }
 
-  /** Overwrites a range with zeros, as far as the file has content there. That needs no room. */
+  /** Frees the whole blocks of a range, and writes zeros to the parts of blocks at its ends. That needs no room. */
   zero(offset: number, length: number): void {
-    const count = Math.min(length, this.file(offset).current.written.length - offset);
-    if (count > 0) this.change('write', { offset, bytes: new Uint8Array(count) });
+    const { current } = this.file(offset);
+    const end = offset + length;
+    const holeStart = Math.min(end, blockEnd(offset));
+    const holeEnd = Math.max(holeStart, blockStart(end));
+    const writeZeros = (from: number, to: number) => {
+      const count = Math.min(to, current.size) - from;
+      if (count > 0 && current.isUsed(from)) this.change('write', { offset: from, bytes: new Uint8Array(count) });
+    };
+    writeZeros(offset, holeStart);
+    writeZeros(holeEnd, end);
+    if (holeStart < holeEnd) this.change('write', { offset: holeStart, holeEnd });
   }
 
   truncate(size: number): void {
@@ -332,6 +345,7 @@ export class Opened implements OpenFile {
     const file = this.file(change.offset);
     file.modifiedUs = wallUs();
     time.spend(CHANGE_US);
+    if (this.context.exceedsLimit?.(file.current.usedBytes)) return;
     disk.observer?.beforeChange(file, change, time);
     const undo = file.change({ ...change, number: disk.system.nextNumber(), timeUs: time.reachedUs });
     time.defer(() => onStep(step, this.path, change.bytes), isFinal ? undefined : undo);

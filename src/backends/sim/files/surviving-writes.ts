@@ -7,12 +7,10 @@ import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { AimedBytes, LostBytes } from '../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
-import type { Bytes } from './bytes.js';
+import { BLOCK, type Bytes, blockStart } from './bytes.js';
 import {
   type Append,
   apply,
-  BLOCK,
-  blockStart,
   type FileChange,
   type FileWrite,
   partOf,
@@ -133,7 +131,7 @@ function keepAsLinux({ durable, unsynced }: UnsyncedFile, failure: Failure, outc
       const upTo = at < kept ? after : at === kept ? blockStart(random.int(part.offset, after - 1)) : 0;
       outcome.split(part, upTo);
     }
-    if (at < kept && !change.bytes) durable.resize(after);
+    if (at < kept && !change.bytes) apply(durable, change);
     if (at >= kept && after !== size) sharedUpTo = Math.min(sharedUpTo, durable.size, after);
     size = after;
   }

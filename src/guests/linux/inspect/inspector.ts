@@ -1,3 +1,4 @@
+import type { Extent } from '../../../backends/sim/files/bytes.js';
 import { invariant } from '../../../core/kernel/errors.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
@@ -141,6 +142,17 @@ export class Inspector {
   /** A part of a file in the kernel's /proc/THREAD, or the target of a link. `root/PATH` is a file that the program sees. */
   about(thread: number, name: string, length: number = MOST.name, offset = 0): Buffer {
     return this.see('readAbout', { thread, name, offset, length });
+  }
+
+  /** What a file of the node really holds, without its holes. */
+  *extentsOf(path: string): Generator<Extent> {
+    for (let offset = 0; ; ) {
+      const seen = this.see('readExtent', { path, offset });
+      if (seen.length === 0) return;
+      const extent = { offset: Number(seen.readBigInt64LE()), bytes: seen.subarray(8) };
+      yield extent;
+      offset = extent.offset + extent.bytes.length;
+    }
   }
 
   private textAbout(thread: number, name: string, length?: number): string {

@@ -133,6 +133,8 @@ static void carry_out(const Order *order) {
       return read_memory(&order->read_memory);
     case READ_ABOUT:
       return read_about(&order->read_about);
+    case READ_EXTENT:
+      return read_extent(&order->read_extent);
     case HOLD:
       return hold((pid_t)order->hold.thread);
     case RAISE:
@@ -157,7 +159,9 @@ static void carry_out(const Order *order) {
 }
 
 int main(int count, char **arguments) {
-  if (count != 2) return 2;
+  if (count != 5) return 2;
+  node_limits =
+      (NodeLimits){strtoul(arguments[2], NULL, 10), strtoul(arguments[3], NULL, 10), strtoul(arguments[4], NULL, 10)};
   signal(SIGPIPE, SIG_IGN);
   vdso = (int)MUST(open(arguments[1], O_RDONLY | O_CLOEXEC));
   enter_namespaces();

@@ -106,6 +106,7 @@ static void handle_free_call(Thread *thread) {
 
 static void take_signal(Thread *thread, int signal) {
   if ((signal == SIGSEGV || signal == SIGILL) && emulate_trapped_instruction(thread)) return;
+  if (signal == SIGBUS) check_disk_limit();
   note_signal(thread, signal);
   thread->signal = signal;
 }

@@ -32,7 +32,7 @@ const CALLS = { calls: 'number', hash: 'number', shortcuts: 'number' } as const;
 /** From the simulator to the supervisor. A `file` is the number of an inode, negated for one in /dev/shm. */
 export const ORDERS = {
   // Before the start.
-  /** A file of any type. The content of a symbolic link is its target. */
+  /** A file of any type, with its first block; `patchFile` adds the others. A symbolic link holds its target. */
   putFile: {
     path: 'text',
     file: 'number',
@@ -143,6 +143,8 @@ export const ORDERS = {
   readMemory: { thread: 'number', address: 'number', length: 'number' },
   /** A file in the kernel's /proc/THREAD, or the target of a link there. */
   readAbout: { thread: 'number', name: 'text', offset: 'number', length: 'number' },
+  /** The next bytes of a node's file that lie in no hole, after 8 bytes with their offset. */
+  readExtent: { path: 'text', offset: 'number' },
 
   // These make a runtime print its stacks, and so end the exact replay. A `turn` may follow them even before an answer.
   /** Until `release`. */

@@ -15,15 +15,12 @@ export interface CutWrite {
 export function cutWrites(before: CopiedFile, after: CopiedFile, lost: Range): CutWrite[] {
   return before.writes.map((write) => {
     const { offset, bytes } = write;
+    const [was, is] = [before.content.read(offset, bytes.length), after.content.read(offset, bytes.length)];
     let lostBytes = 0;
     for (let at = Math.max(offset, lost.from); at < Math.min(offset + bytes.length, lost.to); at++) {
-      const stored = byteAt(after, at);
-      if (stored !== bytes[at - offset] && stored !== byteAt(before, at)) lostBytes++;
+      const stored = is[at - offset];
+      if (stored !== bytes[at - offset] && stored !== was[at - offset]) lostBytes++;
     }
     return { write, lostBytes };
   });
-}
-
-function byteAt({ bytes, size }: CopiedFile, at: number): number | undefined {
-  return at < size ? (bytes[at] ?? 0) : undefined;
 }

@@ -1,4 +1,5 @@
 import { constants } from 'node:fs';
+import type { Bytes, Extent } from '../../../backends/sim/files/bytes.js';
 import type { File } from '../../../backends/sim/files/file.js';
 import type { FileWrite } from '../../../backends/sim/files/file-change.js';
 import type { Folder, Inode } from '../../../backends/sim/files/names.js';
@@ -19,8 +20,7 @@ export interface CopiedFile {
   readonly inode: number;
   readonly mode: number;
   readonly size: number;
-  /** The rest, up to `size`, is zeros. */
-  readonly bytes: Uint8Array;
+  readonly content: Bytes;
   /** What was written since the last sync, in order and without overlaps. */
   readonly unsynced: readonly Range[];
   /** The calls that wrote it, in their order. */
@@ -72,25 +72,35 @@ export function copyDisk(node: SimNode): DiskCopy {
   return { entries, unsyncedNames };
 }
 
-function copyFile(path: string, file: File, readMapped: ((size: number) => Uint8Array) | undefined): Copied {
+function copyFile(path: string, file: File, real: Iterable<Extent> = []): Copied {
   const { mode = constants.S_IFREG | 0o644 } = file;
-  const { written, size } = file.current.copy();
+  const content = file.current.copy();
+  const { size } = content;
   const type = mode & constants.S_IFMT;
-  if (type === constants.S_IFLNK) return { path, kind: 'link', target: Buffer.from(written).toString() };
+  if (type === constants.S_IFLNK) return { path, kind: 'link', target: Buffer.from(content.written).toString() };
   if (type !== constants.S_IFREG && type !== 0) return { path, kind: 'special' };
-  const real = readMapped?.(size);
-  const bytes = real?.length === size ? real : written;
+  const stored = [...real].flatMap((extent) => addStores(content, extent));
   const writes = file.unsyncedChanges.filter((change): change is FileWrite => change.bytes !== undefined);
-  const unsynced = joined([...writes.map(rangeOf), ...(bytes === real ? differences(real, written) : [])], size);
-  return { path, kind: 'file', inode: file.inode, mode, size, bytes, unsynced, writes, syncedSize: file.durable.size };
+  const unsynced = joined([...writes.map(rangeOf), ...stored], size);
+  return {
+    path,
+    kind: 'file',
+    inode: file.inode,
+    mode,
+    size,
+    content,
+    unsynced,
+    writes,
+    syncedSize: file.durable.size,
+  };
 }
 
 export function rangeOf({ offset, bytes }: FileWrite): Range {
   return { from: offset, to: offset + bytes.length };
 }
 
-/** Readers of the files that a Linux program can change through memory. The simulator learns of such stores only later. */
-function mappedFiles(node: SimNode): Map<string, (size: number) => Uint8Array> {
+/** The content of the files that a Linux program can change through memory. The simulator learns of such stores only later. */
+function mappedFiles(node: SimNode): Map<string, Iterable<Extent>> {
   const native = linuxProcessOf(node);
   if (!native) return new Map();
   const inspector = new Inspector(native);
@@ -100,19 +110,22 @@ function mappedFiles(node: SimNode): Map<string, (size: number) => Uint8Array> {
       inspector
         .mappings(thread)
         .filter(({ rights }) => /^.w.s$/.test(rights))
-        .map(({ path }) => [path, (size: number) => inspector.about(thread, `root${path}`, size)] as const),
+        .map(({ path }) => [path, inspector.extentsOf(path)] as const),
     ),
   );
 }
 
-function differences(now: Uint8Array, known: Uint8Array): Range[] {
+/** Writes the bytes that differ into the content, and returns where they are. */
+function addStores(content: Bytes, { offset, bytes }: Extent): Range[] {
+  const known = content.read(offset, bytes.length);
   const ranges: { from: number; to: number }[] = [];
-  for (let at = 0; at < now.length; at++) {
-    if (now[at] === (at < known.length ? known[at] : 0)) continue;
+  for (let at = offset; at < offset + known.length; at++) {
+    if (bytes[at - offset] === known[at - offset]) continue;
     const last = ranges.at(-1);
     if (last?.to === at) last.to++;
     else ranges.push({ from: at, to: at + 1 });
   }
+  content.write(offset, bytes.subarray(0, known.length));
   return ranges;
 }
 

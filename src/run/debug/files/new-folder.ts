@@ -7,7 +7,7 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
-  writeFileSync,
+  writeSync,
 } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
@@ -62,7 +62,9 @@ export function writeTree(root: string, entries: readonly Copied[]): void {
     if (entry.kind !== 'file') continue;
     const file = openSync(path, 'wx', (entry.mode & 0o755) | 0o600);
     try {
-      writeFileSync(file, entry.bytes);
+      for (const { offset, bytes } of entry.content.extents()) {
+        for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, offset + at);
+      }
       ftruncateSync(file, entry.size);
     } finally {
       closeSync(file);

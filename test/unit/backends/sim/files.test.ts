@@ -79,7 +79,7 @@ it('calls fail as in POSIX', async () => {
       ['EISDIR', () => files.remove('/tmp/a')],
       ['EISDIR', () => files.rename(at('file'), '/tmp/a')],
       ['EINVAL', () => files.rename('/tmp/a', '/tmp/a/b/c')],
-      ['EFBIG', () => file.write(2 ** 40, Uint8Array.of(1))],
+      ['EFBIG', () => file.write(2 ** 44, Uint8Array.of(1))],
     ];
     for (const [code, call] of calls) expect(call).toThrow(code);
     Object.assign(n1.disk.faults, { full: 1, unreadable: 1 });

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { execa } from 'execa';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { GuestNode } from '../../../../src/guests/hosting/guest-node.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
@@ -91,6 +91,28 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(await probe(guests, guests.n1, 'holes later')).toEqual([left]);
     }),
   );
+
+  it('keeps only the used pages of a sparse file, also over a power failure', () =>
+    withGuests(1, async (guests) => {
+      expect(await probe(guests, guests.n1, 'sparse first')).toEqual(['1 0 1 1']);
+      guests.n1.losePower(['unsynced']);
+      expect(await probe(guests, guests.n1, 'sparse later')).toEqual(['1 0 1 1']);
+      expect(guests.n1.disk.system.find('/assay/data/sparse')).toHaveProperty('current.usedBytes', 3 * 4096);
+    }));
+
+  restInTurn(it).each([
+    ['stores', 'ASSAY_NODE_DISK', 'MiB', 'keeps more than 3 MiB'],
+    ['writes', 'ASSAY_NODE_DISK', 'm', 'keeps more than 3 MiB'],
+    ['threads', 'ASSAY_NODE_THREADS', '', 'more than 3 threads'],
+  ])('limits %s by %s', async (what, variable, unit, message) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv(variable, 'lots');
+    await expect(once(`takes ${what}`)).rejects.toThrow(`${variable} cannot be "lots"`);
+    vi.stubEnv(variable, `3${unit}`);
+    await expect(once(`takes ${what}`)).rejects.toThrow(message);
+    vi.stubEnv(variable, `20${unit}`);
+    expect(await once(`takes ${what}`)).toEqual(['done']);
+  });
 
   it('loses bytes despite sync_file_range, and says why', () =>
     withGuests(1, async (guests) => {

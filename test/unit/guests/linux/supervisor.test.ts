@@ -276,7 +276,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     nightly(
       it.each([
         ['stop', /^n1 stopped one of its processes/],
-        ['hog', /^n1 uses more than 2 GiB of memory/],
+        ['hog', /^n1 uses more than 2048 MiB of memory/],
       ]),
     )('ends the run as unsupported: %s', async (name, message) => {
       await expect(outcomeOf(await act(name as string), 1)).rejects.toThrow(message);

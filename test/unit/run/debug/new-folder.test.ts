@@ -1,13 +1,15 @@
 import { mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { Bytes } from '../../../../src/backends/sim/files/bytes.js';
 import type { Copied } from '../../../../src/run/debug/files/disk-copy.js';
 import { fillNewFolder, writeTree } from '../../../../src/run/debug/files/new-folder.js';
 import { temporaryFolder } from '../../../support/program.js';
 
 function file(path: string): Copied {
-  const bytes = Buffer.from('ab');
-  return { kind: 'file', path, inode: 2, mode: 0o100000, size: 4, bytes, unsynced: [], writes: [], syncedSize: 4 };
+  const content = new Bytes();
+  content.write(0, Buffer.from('ab'));
+  return { kind: 'file', path, inode: 2, mode: 0o100000, size: 4, content, unsynced: [], writes: [], syncedSize: 4 };
 }
 
 describe("the folder for the nodes' files", () => {

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <sys/wait.h>
 
+NodeLimits node_limits;
 bool is_older_linux;
 
 // The simulator reads stderr when it finds the supervisor gone.

@@ -71,6 +71,13 @@ void path_of(int descriptor, char path[PATH_MAX]);
 // Opens the file of one of the supervisor's descriptors anew. -1 if that fails.
 int reopen(int descriptor, int flags);
 
+// How much of the real machine the node may take.
+typedef struct {
+  size_t memory_mib, disk_mib, threads;
+} NodeLimits;
+extern NodeLimits node_limits;
+#define OR_RAISE(variable) ", or raise the limit with the environment variable " variable "."
+
 // True for an older schedule, whose events must stay.
 extern bool is_older_linux;
 

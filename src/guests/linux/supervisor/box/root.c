@@ -25,9 +25,11 @@ static const char *const LINKS[][2] = {
 static char image[PATH_MAX];
 
 void begin_root(void) {
+  char options[64];
   umask(0);
   if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0) fail("user namespaces: mount");
-  MUST(mount("disk", "/tmp", "tmpfs", MS_NOSUID, "size=2g,mode=755"));
+  snprintf(options, sizeof options, "size=%zum,mode=755", node_limits.disk_mib);
+  MUST(mount("disk", "/tmp", "tmpfs", MS_NOSUID, options));
   MUST(mkdir("/tmp/assay", 0755));
   MUST(mkdir("/tmp" MACHINE, 0755));
   MUST(mkdir("/tmp" REAL_PROC, 0755));
@@ -38,7 +40,8 @@ void begin_root(void) {
   MUST(chdir("/"));
   MUST(mkdir("/dev", 0555));
   MUST(mkdir(SHARED_MEMORY, 0755));
-  MUST(mount("memory", SHARED_MEMORY, "tmpfs", MS_NOSUID, "size=2g"));
+  snprintf(options, sizeof options, "size=%zum", node_limits.disk_mib);
+  MUST(mount("memory", SHARED_MEMORY, "tmpfs", MS_NOSUID, options));
 }
 
 // Creates the parent folders read-only, because the simulated disk would not learn of writes to them.

@@ -66,8 +66,7 @@ long write_file(Thread *thread, const Transfer *transfer) {
   long written = ASK_IF(asks, FileWrite, .file = inode->file, .offset = offset, .bytes = {bytes, count}).result;
   if (asks && (count = written) < 0) return count;
   // With O_APPEND, this appends too.
-  if (pwrite(file->copy, bytes, count, offset) != count)
-    unsupported("Let it keep less.", "filled the 2 GiB of its files");
+  write_real(file->copy, bytes, count, offset);
   if (transfer->offset < 0) lseek(file->copy, offset + count, SEEK_SET);
   note_written(inode, offset, bytes, count);
   note_modification(inode);
@@ -147,8 +146,8 @@ static long reserve_room(const Thread *thread, const Descriptor *file, off_t end
 
 static long zero_range(Thread *thread, const Descriptor *file, off_t offset, off_t end) {
   Inode *inode = inode_of(&file->status);
-  off_t length = least(end, file->status.st_size) - offset;
-  if (length > 0) {
+  off_t length = least(end, MOST_FILE_BYTES) - offset;
+  if (offset < file->status.st_size) {
     // The simulator can undo a change only while it is the last.
     report_stores(inode, (Scope){.offset = offset, .length = length});
     TELL(FileZero, .file = inode->file, .offset = offset, .length = length);

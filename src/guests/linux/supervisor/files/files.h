@@ -9,8 +9,8 @@
 #define SHARED_MEMORY "/dev/shm"
 // From linux/mount.h, which clashes with sys/mount.h.
 #define CALL_MOUNT_SETATTR 442
-// No file of the simulator is larger.
-#define MOST_FILE_BYTES (256L << 20)
+// The size of ext4's largest file.
+#define MOST_FILE_BYTES ((1L << 44) - BLOCK_BYTES)
 
 // A file or folder that the simulator has too.
 typedef struct {
@@ -39,6 +39,10 @@ long by_fault(long result);
 long read_fault(const Inode *inode);
 // Call it once the root and /dev/shm are mounted.
 void find_devices(void);
+// Writes to a real file. Ends the run if the files then exceed their limit.
+void write_real(int file, const void *bytes, size_t length, off_t offset);
+// Ends the run if the files have reached their limit. A mapping that needs another page then raises SIGBUS.
+void check_disk_limit(void);
 void restore_file(const PutFileOrder *file);
 Inode *add_inode(const struct stat *status, Inode inode);
 // NULL if the simulator does not have it.

@@ -1,6 +1,8 @@
 // Which files the simulator has, and how they come back for a new process.
 #include "files.h"
 
+#include <sys/vfs.h>
+
 DiskFaults disk_faults;
 
 long by_fault(long result) {
@@ -79,11 +81,28 @@ void note_modification(Inode *inode) {
   note_change(inode);
 }
 
+static void exceed_disk_limit(void) {
+  unsupported("Let it keep less" OR_RAISE("ASSAY_NODE_DISK"), "keeps more than %zu MiB in its files",
+              node_limits.disk_mib);
+}
+
+void write_real(int file, const void *bytes, size_t length, off_t offset) {
+  if (pwrite(file, bytes, length, offset) != (ssize_t)length) exceed_disk_limit();
+}
+
+static bool is_filled(const char *mount) {
+  struct statfs status;
+  return statfs(mount, &status) == 0 && status.f_bfree == 0;
+}
+
+void check_disk_limit(void) {
+  if (is_filled("/") || is_filled(SHARED_MEMORY)) exceed_disk_limit();
+}
+
 static int restore_content(const PutFileOrder *file) {
   int opened = open(file->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (opened < 0) return -1;
-  if (write(opened, file->content.at, file->content.length) != (ssize_t)file->content.length)
-    unsupported("Let it keep less.", "filled the 2 GiB of its files");
+  write_real(opened, file->content.at, file->content.length, 0);
   MUST(ftruncate(opened, file->size));
   return close(opened);
 }

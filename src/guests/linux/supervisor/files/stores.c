@@ -9,7 +9,7 @@ typedef struct Mapped {
   struct Mapped *next;
   Inode *inode;
   int file;
-  // NULL until a mapping is writable.
+  // NULL until a mapping is writable. Only the pages that were written take memory.
   char *known;
   off_t known_bytes;
 } Mapped;
@@ -27,9 +27,21 @@ static Mapped *mapped_with(const Inode *inode) {
   return mapped;
 }
 
+// Extends the copy up to this offset.
+static void cover(Mapped *mapped, off_t end) {
+  if (end <= mapped->known_bytes) return;
+  off_t bytes = (end + end / 4) / PAGE_BYTES * PAGE_BYTES + PAGE_BYTES;
+  mapped->known = mapped->known
+                      ? mremap(mapped->known, mapped->known_bytes, bytes, MREMAP_MAYMOVE)
+                      : mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  if (mapped->known == MAP_FAILED) fail("copying a mapped file");
+  madvise(mapped->known, bytes, MADV_NOHUGEPAGE);
+  mapped->known_bytes = bytes;
+}
+
 static void remember(Mapped *mapped, off_t offset, const char *bytes, size_t length) {
+  cover(mapped, offset + (off_t)length);
   memcpy(mapped->known + offset, bytes, length);
-  mapped->known_bytes = greatest(mapped->known_bytes, offset + (off_t)length);
 }
 
 // Compares the file's blocks, skipping holes. Returns whether any has changed.
@@ -40,6 +52,7 @@ static bool compare(Mapped *mapped, Scope scope, bool reports) {
   for (off_t at = scope.offset - scope.offset % BLOCK_BYTES;
        (at = lseek(mapped->file, at, SEEK_DATA)) >= 0 && at < end;) {
     ssize_t length = MUST(pread(mapped->file, chunk, sizeof chunk, at));
+    cover(mapped, at + length);
     for (ssize_t from = 0; from < length && at < end; from += BLOCK_BYTES, at += BLOCK_BYTES) {
       size_t count = least(BLOCK_BYTES, length - from);
       if (memcmp(mapped->known + at, chunk + from, count) == 0) continue;
@@ -54,9 +67,7 @@ static bool compare(Mapped *mapped, Scope scope, bool reports) {
 void watch_stores(const Inode *inode) {
   Mapped *mapped = mapped_with(inode);
   if (!mapped || mapped->known) return;
-  mapped->known =
-      mmap(NULL, MOST_FILE_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-  if (mapped->known == MAP_FAILED) fail("copying a mapped file");
+  cover(mapped, 1);
   compare(mapped, (Scope){0}, false);
   is_any_writable = true;
   if (has_volumes()) TELL(FileMapped, .file = inode->file);
@@ -81,14 +92,16 @@ void note_written(const Inode *inode, off_t offset, const char *bytes, size_t le
 void note_zeroed(const Inode *inode, off_t offset, off_t length) {
   Mapped *mapped = mapped_with(inode);
   if (!mapped || offset >= mapped->known_bytes) return;
-  memset(mapped->known + offset, 0, least(length, mapped->known_bytes - offset));
+  off_t end = least(offset + length, mapped->known_bytes);
+  off_t pages_from = least(end, (offset + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES);
+  off_t pages_to = greatest(pages_from, end - end % PAGE_BYTES);
+  memset(mapped->known + offset, 0, pages_from - offset);
+  if (pages_from < pages_to) MUST(madvise(mapped->known + pages_from, pages_to - pages_from, MADV_DONTNEED));
+  memset(mapped->known + pages_to, 0, end - pages_to);
 }
 
 void note_cut(const Inode *inode, off_t size) {
-  Mapped *mapped = mapped_with(inode);
-  if (!mapped || size >= mapped->known_bytes) return;
-  memset(mapped->known + size, 0, mapped->known_bytes - size);
-  mapped->known_bytes = size;
+  note_zeroed(inode, size, MOST_FILE_BYTES);
 }
 
 static bool is_in_any_process(const struct stat *file) {
@@ -119,7 +132,7 @@ static void drop_deleted(void) {
     }
     if (mapped->known) {
       compare(mapped, (Scope){0}, true);
-      munmap(mapped->known, MOST_FILE_BYTES);
+      munmap(mapped->known, mapped->known_bytes);
     }
     close(mapped->file);
     *link = mapped->next;

@@ -56,14 +56,16 @@ void patch_file(const PatchFileOrder *order) {
   MUST(lstat(order->path, &status));
   Inode *inode = inode_of(&status);
   mode_t mode = (mode_t)order->mode;
-  *inode = (Inode){inode->file,     mode,  order->accessed,  order->modified, order->changed,
-                   order->reserved, false, inode->is_damaged};
+  inode->mode = mode;
+  inode->accessed = order->accessed;
+  inode->modified = order->modified;
+  inode->changed = order->changed;
+  inode->reserved = order->reserved;
   if (mode != status.st_mode && !S_ISLNK(mode)) MUST(chmod(order->path, mode & ALLPERMS));
   if (!S_ISREG(mode) || (order->size == status.st_size && order->bytes.length == 0)) return;
   int file = (int)MUST(open(order->path, O_WRONLY | O_CLOEXEC));
   if (order->size != status.st_size) MUST(ftruncate(file, order->size));
-  if (pwrite(file, order->bytes.at, order->bytes.length, order->offset) != (ssize_t)order->bytes.length)
-    unsupported("Let them keep less.", "has volumes that fill the 2 GiB of its files");
+  write_real(file, order->bytes.at, order->bytes.length, order->offset);
   close(file);
   note_cut(inode, order->size);
   note_written(inode, order->offset, order->bytes.at, order->bytes.length);

@@ -9,6 +9,7 @@ void read_threads(void);
 void read_registers(const ReadRegistersOrder *order);
 void read_memory(const ReadMemoryOrder *order);
 void read_about(const ReadAboutOrder *order);
+void read_extent(const ReadExtentOrder *order);
 // The general registers, without what the supervisor has put there to make another call.
 void registers_as_seen(const Thread *thread, Registers *registers);
 

@@ -66,6 +66,18 @@ static void censor_vector(uint64_t *words, ssize_t bytes) {
   }
 }
 
+void read_extent(const ReadExtentOrder *order) {
+  static struct {
+    int64_t offset;
+    char bytes[16 * BLOCK_BYTES];
+  } extent;
+  int file = open(order->path, O_RDONLY | O_CLOEXEC);
+  extent.offset = file < 0 ? -1 : lseek(file, order->offset, SEEK_DATA);
+  ssize_t length = extent.offset < 0 ? 0 : pread(file, extent.bytes, sizeof extent.bytes, extent.offset);
+  if (file >= 0) close(file);
+  tell_seen(&extent, length > 0 ? length + (ssize_t)sizeof extent.offset : 0);
+}
+
 void read_about(const ReadAboutOrder *order) {
   char path[PATH_MAX];
   snprintf(path, sizeof path, REAL_PROC "/%d/%s", (pid_t)order->thread, order->name);

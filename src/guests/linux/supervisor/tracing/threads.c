@@ -1,7 +1,6 @@
 // The table of threads, and how they wait.
 #include "tracing.h"
 
-#define MOST_THREADS 4096
 #define SLACK_NANOS (50 * MICROSECOND)
 #define NAP_TICK_NANOS (10 * MILLISECOND)
 #define ALERT_NANOS (100 * MICROSECOND)
@@ -28,7 +27,8 @@ Process *add_process(pid_t id) {
 }
 
 Thread *add_thread(pid_t id, Process *process) {
-  if (thread_count == MOST_THREADS) unsupported("Start fewer, or send less.", "has more than %d threads", MOST_THREADS);
+  if (thread_count == node_limits.threads)
+    unsupported("Start fewer" OR_RAISE("ASSAY_NODE_THREADS"), "has more than %zu threads", node_limits.threads);
   Thread *thread = allocate(sizeof *thread);
   *thread = (Thread){.id = id, .process = process, .processor = -1};
   threads = grow(threads, &capacity, thread_count + 1, sizeof(Thread *));

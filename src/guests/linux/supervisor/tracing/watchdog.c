@@ -12,7 +12,6 @@
 #define FIRST_PROBE_NANOS (10 * MILLISECOND)
 #define LONGEST_PROBE_PAUSE_NANOS (100 * MILLISECOND)
 #define LONGEST_SLEEP_MICROS 2000000
-#define MOST_MEMORY_GIB 2
 #define TICKS_BETWEEN_WEIGHINGS 5
 
 bool is_stepping;
@@ -101,8 +100,9 @@ static void weigh(void) {
     if (fscanf(file, "%*u %lu %lu", &resident, &of_files) == 2) pages += resident - of_files;
     fclose(file);
   }
-  if (pages * PAGE_BYTES >> 30 < MOST_MEMORY_GIB) return;
-  unsupported("Give it a smaller heap or cache.", "uses more than %d GiB of memory", MOST_MEMORY_GIB);
+  if (pages * PAGE_BYTES >> 20 < node_limits.memory_mib) return;
+  unsupported("Give it a smaller heap or cache" OR_RAISE("ASSAY_NODE_MEMORY"), "uses more than %zu MiB of memory",
+              node_limits.memory_mib);
 }
 
 // The kernel would restart a fork that is interrupted, and that would be one more trap.

@@ -33,6 +33,7 @@ typedef struct { } ReadThreadsOrder;
 typedef struct { int64_t thread; int64_t set; } ReadRegistersOrder;
 typedef struct { int64_t thread; int64_t address; int64_t length; } ReadMemoryOrder;
 typedef struct { int64_t thread; const char *name; int64_t offset; int64_t length; } ReadAboutOrder;
+typedef struct { const char *path; int64_t offset; } ReadExtentOrder;
 typedef struct { int64_t thread; } HoldOrder;
 typedef struct { int64_t thread; int64_t signal; } RaiseOrder;
 typedef struct { int64_t thread; int64_t address; const char *text; } DivertOrder;
@@ -74,6 +75,7 @@ typedef enum {
   READ_REGISTERS,
   READ_MEMORY,
   READ_ABOUT,
+  READ_EXTENT,
   HOLD,
   RAISE,
   DIVERT,
@@ -119,6 +121,7 @@ typedef struct {
     ReadRegistersOrder read_registers;
     ReadMemoryOrder read_memory;
     ReadAboutOrder read_about;
+    ReadExtentOrder read_extent;
     HoldOrder hold;
     RaiseOrder raise;
     DivertOrder divert;
@@ -131,7 +134,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
