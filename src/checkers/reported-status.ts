@@ -12,6 +12,7 @@ import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
 import { markedOnce } from './alike-marks.js';
 import { worthListing } from './listed-anomalies.js';
+import { Configurations } from './replicas/configurations.js';
 import { Digests } from './replicas/digests.js';
 import { findingAt, type Losses, NodeFaults } from './replicas/node-faults.js';
 import { type Cluster, ENTRIES_LOST, ShortLogs } from './replicas/short-logs.js';
@@ -144,7 +145,8 @@ export interface StatusJudge extends Checker {
  * - a term has one leader;
  * - the commit index of a process never falls. After a restart it may start again from a lower index;
  * - a restart takes no committed entry from a quorum ({@link ShortLogs});
- * - nodes that have applied the same entries have the same state ({@link Digests}).
+ * - nodes that have applied the same entries have the same state ({@link Digests}), and the same members
+ *   ({@link Configurations}).
  *
  * A node that is removed from the cluster may return empty, without its old term and commit index. So may any node of a
  * Byzantine system that does not promise to be `durable`.
@@ -174,6 +176,7 @@ class StatusChecker implements StatusJudge {
   private readonly falls: Fall[] = [];
   private readonly faults: NodeFaults;
   private readonly digests: Digests;
+  private readonly configurations: Configurations;
   private readonly logs: ShortLogs;
   private readonly lostTerms: LostTerm[] = [];
   private readonly counter = new RestartingCounter();
@@ -201,6 +204,7 @@ class StatusChecker implements StatusJudge {
     this.mayForget = replication.mayForget === true;
     this.faults = new NodeFaults(replication.losses, memberChanges);
     this.digests = new Digests(replication.nodes, this.faults);
+    this.configurations = new Configurations(this.faults);
     this.logs = new ShortLogs(replication, this.faults);
   }
 
@@ -278,6 +282,7 @@ class StatusChecker implements StatusJudge {
       const reason = excuse ?? faults.reasonForLoss(node, reported.fromUs, reported.toUs, timeUs);
       add(findingAt('term-fell', node, timeUs, story), reason);
     }
+    for (const { finding, reason } of this.configurations.differences()) add(finding, reason);
     return { anomalies: [...anomalies, ...digests.anomalies()], ...markedOnce([...marked, ...digests.marked()]) };
   }
 
@@ -309,6 +314,7 @@ class StatusChecker implements StatusJudge {
     const difference = doubts.find(({ reason }) => reason === 'unrepeated-digest');
     const notes = [
       ...(this.digests.applies && !difference ? [this.digests.held] : []),
+      ...this.configurations.notes(),
       ...(this.logs.oddFall ? [NO_INDEX] : []),
       ...this.traitorNotes(),
     ];
@@ -443,6 +449,7 @@ class StatusChecker implements StatusJudge {
     this.digests.observeVersion(node, status.version);
     const digests = digestsIn(status.applied);
     if (digests.length > 0) this.digests.observe(node, digests, timeUs);
+    this.configurations.observe(node, status.members, timeUs);
     this.observeElections(node, reports, status);
     const { term, commitIndex } = this.withoutBlanks(reports, status);
     const own = this.faults.timeline.inForce.filter(({ fault }) => 'nodes' in fault && fault.nodes.includes(node));

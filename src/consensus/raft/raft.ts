@@ -6,6 +6,7 @@ import type {
   Protocol,
   ProtocolStatus,
 } from '../../core/contracts/protocol.js';
+import type { ReportedMembers } from '../../core/history/reported-members.js';
 import type { StateDigest } from '../../core/history/state-digests.js';
 import type { Configuration, RaftStep } from '../../core/history/trace.js';
 import { unreachable } from '../../core/kernel/errors.js';
@@ -389,7 +390,19 @@ export class Raft implements Protocol<RaftMessage> {
       term: this.currentTerm,
       commitIndex: this.commitIndex,
       lastIndex: this.log.lastIndex,
+      // Until the first change, all nodes have the members that they were started with.
+      ...(this.log.configuration && { members: this.reportedMembers() }),
       metrics,
+    };
+  }
+
+  private reportedMembers(): ReportedMembers {
+    const { voters, next, learners } = this.configuration;
+    return {
+      ...(next ? { voters: next, oldVoters: voters } : { voters }),
+      ...(learners && { learners }),
+      sinceIndex: this.log.configurationIndex || this.snapshot.index,
+      asOfIndex: this.commitIndex,
     };
   }
 

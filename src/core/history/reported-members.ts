@@ -1,3 +1,5 @@
+import { isObject } from '../kernel/is-object.js';
+
 /** A member's id, as the server has it. All nodes must use the same id for a member. */
 type MemberId = string | number;
 
@@ -18,4 +20,17 @@ export interface ReportedMembers {
    * it, nodes are compared only where they rest at the same `asOfIndex`.
    */
   readonly sinceIndex?: number | undefined;
+}
+
+/** An adapter may pass on a server's whole status, in which `members` has another meaning. */
+export function areMembers(given: unknown): given is ReportedMembers {
+  if (!isObject(given)) return false;
+  const { voters, oldVoters, learners, asOfIndex, sinceIndex } = given as Record<keyof ReportedMembers, unknown>;
+  return (
+    [voters, oldVoters ?? [], learners ?? []].every(areIds) && [asOfIndex, sinceIndex ?? 0].every(Number.isSafeInteger)
+  );
+}
+
+function areIds(given: unknown): boolean {
+  return Array.isArray(given) && given.every((id) => typeof id === 'string' || typeof id === 'number');
 }

@@ -6,6 +6,7 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
   'commit-index-fell',
   'two-leaders',
   'replicas-differ',
+  'members-differ',
   'committed-entries-lost',
   'left-behind',
   'not-added',

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Checker } from '../../core/contracts/checker.js';
 import { eventBytes } from '../../core/history/codec.js';
 import type { RunEvent } from '../../core/history/events.js';
+import { areMembers } from '../../core/history/reported-members.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { ByteBatch } from '../../core/kernel/byte-batch.js';
@@ -116,12 +117,10 @@ export class Recorder {
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.options.onEvent?.(event);
     if (!file && !this.unhashed) return;
-    // Stored hashes cover a note without its excuse and its crash, and no crash of a twin.
-    const isExcuse = event.kind === 'note' && (event.excuse ?? event.crash) !== undefined;
-    if (isExcuse && !this.isHashEnded && !isTwin(event.crash?.node ?? ''))
-      this.unhashed?.add(eventBytes({ kind: 'note', timeUs: event.timeUs, text: event.text }));
+    const hashed = this.unhashed && this.asHashed(event);
+    if (hashed && hashed !== event) this.unhashed?.add(eventBytes(hashed));
     const line = eventBytes(event, this.options.hasOwnSteps);
-    if (!isExcuse && !this.isNewerThanHashes(event)) this.unhashed?.add(line);
+    if (hashed === event) this.unhashed?.add(line);
     if (!file) return;
     try {
       if (!this.hasFailed) file.write(line);
@@ -132,11 +131,17 @@ export class Recorder {
   }
 
   /**
-   * Whether to leave the event out of the hash, because older versions of Assay did not record it and their stored
-   * hashes must still match. The events from which it is derived are still hashed.
+   * The event without what older versions of Assay did not record, because their stored hashes must still match. The
+   * events from which that is derived are still hashed.
    */
-  private isNewerThanHashes(event: RunEvent): boolean {
-    if (this.isHashEnded) return true;
-    return event.kind === 'trace' && event.name === 'UseConfiguration' && !this.options.hasOwnSteps;
+  private asHashed(event: RunEvent): RunEvent | undefined {
+    if (this.isHashEnded) return undefined;
+    if (event.kind === 'trace')
+      return event.name === 'UseConfiguration' && !this.options.hasOwnSteps ? undefined : event;
+    if (event.kind === 'note' && (event.excuse ?? event.crash) !== undefined)
+      return isTwin(event.crash?.node ?? '') ? undefined : { kind: 'note', timeUs: event.timeUs, text: event.text };
+    if (event.kind !== 'status' || !areMembers(event.status.members)) return event;
+    const { members: _, ...status } = event.status;
+    return { ...event, status };
   }
 }
