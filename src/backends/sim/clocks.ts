@@ -3,9 +3,6 @@ import type { Clock, TimerHandle } from '../../core/ports/clock.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import type { World } from './world.js';
 
-/** Wall-clock time at which every simulated run begins: 2025-01-01 00:00 UTC. */
-export const EPOCH_MS = Date.UTC(2025, 0, 1);
-
 /** The harness's clock, which shows virtual time. */
 export class HarnessClock implements Clock {
   constructor(private readonly world: World) {}
@@ -15,7 +12,7 @@ export class HarnessClock implements Clock {
   }
 
   wallMs(): number {
-    return EPOCH_MS + this.world.nowUs / 1000;
+    return this.world.startMs + this.world.nowUs / 1000;
   }
 
   setTimer(afterUs: Micros, fire: () => void): TimerHandle {
@@ -82,7 +79,7 @@ export class NodeClock implements Clock {
   }
 
   wallMs(): number {
-    return EPOCH_MS + this.nowUs() / 1000 + this.wallOffsetMs;
+    return this.world.startMs + this.nowUs() / 1000 + this.wallOffsetMs;
   }
 
   setTimer(afterUs: Micros, fire: () => void): TimerHandle {

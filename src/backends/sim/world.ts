@@ -35,6 +35,8 @@ const PATIENCE_MS = 500;
 /** The most that one turn of Node's event loop counts for these limits. A longer one may have stood at a breakpoint. */
 const LONGEST_TURN_MS = 20;
 
+export const USUAL_START_MS = Date.UTC(2025, 0, 1);
+
 const SETTLED = Promise.resolve();
 
 /** What an `Onlooker` is told while events happen. */
@@ -50,6 +52,8 @@ export interface EventOnlooker {
 /** Virtual time: the queue of events, and the harness's code that waits for them. */
 export class World implements Scheduler {
   nowUs: Micros = 0;
+  /** What the wall clocks show at the time 0. */
+  startMs = USUAL_START_MS;
   readonly queue = new EventQueue();
   wiretap: Wiretap | undefined;
   /** Whether {@link runAlone} has taken over. The harness's timers then never fire. */

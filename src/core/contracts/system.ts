@@ -304,6 +304,11 @@ export interface ContainerNode {
    * `['hashicorp/raft', 'libraft']`. Default: the program's own code, and its libraries for consensus.
    */
   readonly packages?: readonly string[];
+  /**
+   * The day on which the simulator's clocks start, such as `2027-01-02`. Default: a day on which the TLS certificates
+   * that `command` names are valid, or else 2025-01-01.
+   */
+  readonly startDate?: string;
   /** Overrides for individual nodes: `{ n1: { hostNames: ['etcd-a'], clientPort: 8001 } }`. */
   readonly perNode?: Readonly<Record<NodeId, OwnOfNode>>;
 }
@@ -320,7 +325,15 @@ type ProgramFile = string | URL;
 export interface GuestServer
   extends Pick<
     ContainerNode,
-    'command' | 'clientPort' | 'ports' | 'keepsConnections' | 'dataFolder' | 'checksummedFiles' | 'packages' | 'perNode'
+    | 'command'
+    | 'clientPort'
+    | 'ports'
+    | 'keepsConnections'
+    | 'dataFolder'
+    | 'checksummedFiles'
+    | 'packages'
+    | 'startDate'
+    | 'perNode'
   > {
   /**
    * A Linux executable, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or `new

@@ -33,6 +33,7 @@ import { limitMetBy } from './met-limit.js';
 import { neededFolders } from './needed-folders.js';
 import { Outlets } from './outlets.js';
 import { sdkToolsOf } from './sdk-tools.js';
+import { adviceOnDate } from './start-date.js';
 
 /** Time in which a guest must be ready for clients. A server may first wait for its peers. */
 export const START_US: Micros = 30_000_000;
@@ -292,6 +293,9 @@ export class GuestNode extends SimNode {
   }
 
   limitIn(cause: string, lastWords?: readonly string[], mayEnd = false): Limit | undefined {
+    // After a restart, a fault may have set the clock, and then the simulator's date is not to blame.
+    const wayOut = this.incarnation <= 1 && !this.hasServed && adviceOnDate(cause, this.cluster.world.startMs);
+    if (wayOut) return { what: `rejects the dates of a certificate: ${cause}`, wayOut };
     const limit =
       (lastWords && this.role.limitIn?.(lastWords, mayEnd)) ?? this.program?.limitIn?.(cause, this.caveats.ofProcess);
     return limit && this.heedingVolumes(limit);

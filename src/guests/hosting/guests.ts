@@ -12,6 +12,7 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { typeOfBytes } from '../../core/history/signs.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -25,6 +26,7 @@ import type { GuestRole, RoleContext } from './guest-role.js';
 import type { GuestWorld } from './guest-world.js';
 import type { LoadedCompanions } from './load-companions.js';
 import { MachinePrograms } from './machine-programs.js';
+import { adviceOnDate } from './start-date.js';
 import type { SimTies } from './ties.js';
 import { Twin } from './twin.js';
 
@@ -111,8 +113,14 @@ export class Guests implements Population {
   }
 
   async start(): Promise<void> {
-    if (this.startsInOrder) await this.ties?.start(this.machines, this.programs as MachinePrograms);
-    while (!(await this.role.haveStarted())) await sleep(this.surroundings.clock, LOOK_AGAIN_US);
+    const { clock, world } = this.surroundings;
+    try {
+      if (this.startsInOrder) await this.ties?.start(this.machines, this.programs as MachinePrograms);
+      while (!(await this.role.haveStarted())) await sleep(clock, LOOK_AGAIN_US);
+    } catch (error) {
+      const advice = error instanceof AssayError && adviceOnDate(error.message, world.startMs);
+      throw advice ? new AssayError(error.code, error.message, advice) : error;
+    }
   }
 
   status(node: NodeId): Promise<NodeStatus> | undefined {

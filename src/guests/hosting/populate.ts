@@ -1,6 +1,7 @@
 import { hashOfBuild } from '../../backends/build/build.js';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { Population, Surroundings } from '../../backends/sim/population.js';
+import { USUAL_START_MS } from '../../backends/sim/world.js';
 import { needsOrder, tiedMachines } from '../../backends/ties/machines.js';
 import { versionsOf } from '../../backends/upgrades.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
@@ -14,6 +15,7 @@ import { LineGuests } from './line-guests.js';
 import type { LoadedCompanions } from './load-companions.js';
 import { Programs } from './programs.js';
 import { ServerGuests } from './server-guests.js';
+import { startDateOf } from './start-date.js';
 import type { SimTies } from './ties.js';
 
 type Wanted = Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'nodes' | 'onProgress'>;
@@ -21,13 +23,20 @@ type Wanted = Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'no
 interface Loaded {
   readonly facts: Record<string, string>;
   readonly roleIn: (context: RoleContext) => GuestRole;
+  /** Where this machine has a path that the nodes see. */
+  readonly locate: (path: string) => string;
   readonly companions?: LoadedCompanions;
 }
 
 export async function loadGuests(options: ClusterOptions): Promise<(surroundings: Surroundings) => Population> {
-  const { facts, roleIn, companions } = await loadMachines(options);
+  const { facts, roleIn, locate, companions } = await loadMachines(options);
   const tiesIn = await loadTies(options);
-  return (surroundings) => new Guests(surroundings, facts, roleIn, companions, tiesIn?.(surroundings));
+  const startMs = startDateOf(options, locate);
+  if (startMs !== USUAL_START_MS) facts.startDate = new Date(startMs).toISOString();
+  return (surroundings) => {
+    surroundings.world.startMs = startMs;
+    return new Guests(surroundings, facts, roleIn, companions, tiesIn?.(surroundings));
+  };
 }
 
 /** Undefined if no machine needs an order, or has a fixed address or a volume. */
@@ -63,16 +72,22 @@ async function withCompanions(options: Wanted): Promise<Loaded> {
 async function loadNodes(options: Wanted): Promise<Loaded> {
   const { program, guest, image } = nodeTraitsOf(options.system);
   if (image) {
-    const [{ factsOf, rootsOf }, { ContainerGuests }] = await Promise.all([
+    const [{ factsOf, locateIn, rootsOf }, { ContainerGuests }] = await Promise.all([
       import('../image/roots.js'),
       import('../image/container-guests.js'),
     ]);
     const roots = await rootsOf(options, image);
-    return { facts: factsOf(roots, options), roleIn: (context) => new ContainerGuests(context, image, roots) };
+    return {
+      facts: factsOf(roots, options),
+      locate: (path) => locateIn(roots, path),
+      roleIn: (context) => new ContainerGuests(context, image, roots),
+    };
   }
   const programs = await Programs.load(options.system, versionsOf(options));
   return {
     facts: programs.facts(),
+    // A relative path is on the node's own disk.
+    locate: (path) => (path.startsWith('/') ? path : ''),
     roleIn: (context) =>
       program
         ? new LineGuests({ ...context, programs }, program)

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import { requireCopies } from '../../backends/docker/containers/image-recipe.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
@@ -7,6 +8,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { archived } from '../archive/host.js';
+import { pathOnMachine } from '../linux/launch.js';
 import { findRoot, requireFindable } from './find-root.js';
 import type { Root } from './root.js';
 
@@ -32,6 +34,13 @@ export async function rootsOf(
     for (const version of versions) await find(version);
   }
   return roots;
+}
+
+/** Where this machine has a path of the first node's image. */
+export function locateIn(roots: Roots, path: string): string {
+  const [first] = roots.values();
+  const { mounted = {}, folder, workingFolder = '/' } = first?.root ?? {};
+  return pathOnMachine({ mounted, image: folder }, posix.resolve(workingFolder, path));
 }
 
 /** Why nodes cannot restart with the system's other version, if that needs an image and there is no engine. */

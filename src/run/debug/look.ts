@@ -48,6 +48,8 @@ export type RunAlone = (isDone: () => boolean, mostUs: Micros) => void;
 /** A cluster that is being replayed. */
 export interface Replay {
   readonly nowUs: Micros;
+  /** What the wall clocks showed at the time 0. */
+  readonly startMs: number;
   /** With the twins that have started so far. */
   readonly nodes: ReadonlyMap<NodeId, SimNode>;
   readonly companions: readonly MachineId[];

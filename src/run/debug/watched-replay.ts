@@ -92,6 +92,10 @@ class WatchedReplay implements Onlooker, Replay {
     return this.next;
   }
 
+  get startMs(): number {
+    return this.inside?.world.startMs ?? 0;
+  }
+
   get nowUs(): Micros {
     return this.inside?.world.nowUs ?? 0;
   }

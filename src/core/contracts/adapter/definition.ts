@@ -31,6 +31,7 @@ type ServerFields =
   | 'peerPorts'
   | 'keepsConnections'
   | 'dataFolder'
+  | 'startDate'
   | 'checksummedFiles'
   | 'packages'
   | 'immune'

@@ -240,6 +240,7 @@ const SERVER = {
   checksummedFiles: value(TEXT),
   immune: value(objectOf(each(FAULT_KINDS, { schema: z.string(), is: 'a reason' }))),
   packages: TEXTS,
+  startDate: value({ schema: z.iso.date().or(z.iso.datetime({ offset: true })), is: "a date such as '2027-01-02'" }),
   perNode: value(OBJECT),
 } satisfies Record<keyof ContainerNode | keyof GuestNode, Field>;
 

@@ -1,6 +1,5 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { EPOCH_MS } from '../../../backends/sim/clocks.js';
 import { addressesOf } from '../../../backends/sim/streams/tcp.js';
 import type { Load, OnArrival, SentSegment, Way, Wiretap } from '../../../backends/sim/wiretap.js';
 import { messageType } from '../../../core/history/message-type.js';
@@ -48,7 +47,7 @@ export class Capture {
   constructor(
     path: string,
     nodes: readonly NodeId[],
-    private readonly time: { readonly nowUs: Micros },
+    private readonly time: { readonly nowUs: Micros; readonly startMs: number },
     companions: readonly MachineId[] = [],
     private readonly addresses: ReadonlyMap<string, string> = addressesOf(nodes, companions),
   ) {
@@ -120,7 +119,9 @@ export class Capture {
     const { nowUs } = this.time;
     const blocks = this.waiting
       .splice(0, frames)
-      .map(({ frame, timeUs, fates }) => packetBlock(frame, 1000 * EPOCH_MS + timeUs, commentOn(fates, nowUs)));
+      .map(({ frame, timeUs, fates }) =>
+        packetBlock(frame, 1000 * this.time.startMs + timeUs, commentOn(fates, nowUs)),
+      );
     try {
       if (!this.failure) writeFileSync(this.file, Buffer.concat(blocks));
     } catch (error) {

@@ -190,7 +190,7 @@ const twinsFolder = buildFolder();
 
 it("a twin's message has its node's address, and a comment that names the twin", () => {
   const file = join(twinsFolder, 'twin.pcapng');
-  const capture = new Capture(file, ['n1', 'n2'], { nowUs: 0 });
+  const capture = new Capture(file, ['n1', 'n2'], { nowUs: 0, startMs: 0 });
   capture.wiretap({ from: 'n1′', to: 'n2' }, { kind: 'message', content: { type: 'vote' } })(true);
   capture.close();
   expect(readFileSync(file, 'utf8')).toContain('from n1′ to n2');

@@ -1,0 +1,60 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { byFile, filesIn } from '../../backends/build/file-hashes.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { statOf } from '../../core/reading/files.js';
+
+export interface Validity {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** A file with more certificates is a list of public authorities, and says nothing about the cluster. */
+const MOST_CERTIFICATES = 30;
+const MOST_BYTES = 100_000;
+const SYSTEM_FOLDER = /^\/(proc|sys|dev|tmp\/?$|$)/;
+const CERTIFICATE_FILE = /\.(pem|crt|cer|cert|der|jks)$/;
+const CONFIGURATION = /\.(conf|cnf|cfg|env|ini|json|properties|sh|toml|xml|ya?ml)$/;
+const PEM = /-----BEGIN CERTIFICATE-----([^-]+)-/g;
+/** Two nested sequences, as a certificate in DER begins. */
+const DER = /0\x82..0[\x81\x82]/gs;
+
+/**
+ * The certificates in a text, such as an argument or a configuration, and in the files and folders that it names.
+ *
+ * @param locate where this machine has a path of the text
+ */
+export function certificatesBy(text: string, locate: (path: string) => string, mayFollow = true): Validity[] {
+  const words = [text, ...(text.replace(PEM, '').match(/[\w.@+~/-]+/g) ?? [])];
+  const paths = new Set(words.filter((word) => /^[^\n]*[./][^\n]*$/.test(word) && !SYSTEM_FOLDER.test(word)));
+  const named = [...paths].map(locate).flatMap((path) => {
+    if (statOf(path)?.isDirectory()) return filesIn(path, CERTIFICATE_FILE, 1).flatMap(inFile);
+    if (!mayFollow || !CONFIGURATION.test(path)) return inFile(path);
+    return certificatesBy(
+      smallText(path),
+      (inner) => (inner.startsWith('/') ? locate(inner) : join(dirname(path), inner)),
+      false,
+    );
+  });
+  return [...inText(text), ...named];
+}
+
+const inFile = byFile((path) => inText(smallText(path)));
+
+function smallText(path: string): string {
+  const status = statOf(path);
+  return (status?.isFile() && status.size <= MOST_BYTES && orUndefined(() => readFileSync(path, 'latin1'))) || '';
+}
+
+function inText(text: string): Validity[] {
+  const candidates = [
+    ...[...text.matchAll(PEM)].map(([, body = '']) => Buffer.from(body.replace(/\\[rn]/g, ''), 'base64')),
+    ...[...text.matchAll(DER)].map(({ index }) => Buffer.from(text.slice(index), 'latin1')),
+  ];
+  if (candidates.length > MOST_CERTIFICATES) return [];
+  return candidates.flatMap((bytes) => {
+    const certificate = orUndefined(() => new X509Certificate(bytes));
+    return certificate ? { fromMs: Date.parse(certificate.validFrom), untilMs: Date.parse(certificate.validTo) } : [];
+  });
+}
