@@ -10,6 +10,7 @@ import { meansArchive } from '../run/archive/is-archive.js';
 import type { OpenedArchive } from '../run/archive/open-archive.js';
 import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
+import { withSystemOptions } from '../run/plan/changed-options.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocated } from '../run/record/relocated.js';
 import { replayCommand } from '../run/record/replay-command.js';
@@ -117,9 +118,8 @@ export async function loadDebugged(
 /** Replaces the system's stored options by those of the command line. */
 export function withGivenOptions<Options extends RunOptions>(options: Options, catalogue: Catalogue, command: Command) {
   const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
-  const systemOptions = { ...options.systemOptions, ...given };
   return {
-    options: { ...options, systemOptions },
+    options: withSystemOptions(options, given, catalogue),
     flags: flagsOfStoredSystem(command, given),
     catalogue,
     isConfirmed: command.getOptionValue('confirmFix') === true,

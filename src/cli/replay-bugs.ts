@@ -16,6 +16,7 @@ import { isScheduleFile, SCHEDULE_FILE } from '../results/store/schedule-file.js
 import { nameOf } from '../results/verdict/failure.js';
 import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor } from '../run/catalogue/namesakes.js';
+import { withSystemOptions } from '../run/plan/changed-options.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { BISECT_SKIP, EXIT } from './exit-codes.js';
@@ -87,7 +88,8 @@ async function play(
   const system = systemOf(folder);
   if (!catalogue.systems.has(system)) session.note(adviceOnRenaming(system));
   const given = givenSystemOptions(command, find('system', system, catalogue.systems));
-  const bugs = { ...folder, systemOptions: { ...lastOptionsOf(folder), ...given } };
+  const { systemOptions } = withSystemOptions({ system, systemOptions: lastOptionsOf(folder) }, given, catalogue);
+  const bugs = { ...folder, systemOptions };
   const [first] = folder.bugs.flatMap(({ schedules }) => schedules);
   // A wrong option or a missing program is then one error, and not one in each try.
   if (first) await planRun(runWith(bugs.systemOptions, first, folder), catalogue);

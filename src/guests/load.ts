@@ -42,9 +42,9 @@ const WAYS: readonly Way[] = [
   {
     kind: 'Go, compiled to WebAssembly',
     takes: ({ file, native }) => !native && holdsGo(file),
-    async load({ file, checkout }) {
-      const module = await compiled({ file, checkout }, false);
-      return (await import('./wasm/load.js')).loadWasi(readFileSync(packedFile(module)), file);
+    async load(program) {
+      const module = await compiled(program, false);
+      return (await import('./wasm/load.js')).loadWasi(readFileSync(packedFile(module)), program.file);
     },
   },
 ];
@@ -66,12 +66,7 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
     );
   }
   const way = wayOf(program);
-  const key = JSON.stringify([
-    resolve(file),
-    lockStep || !way ? args : [],
-    way === undefined,
-    program.checkout?.folder,
-  ]);
+  const key = JSON.stringify([resolve(file), lockStep || !way ? args : [], way === undefined, libraryOf(program)]);
   const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
   const known = loaded.has(key) ? await loaded.get(key) : undefined;
   if (known && known.stamp === stampOf(known.guest)) return known.guest;
@@ -103,9 +98,17 @@ function packedFile(file: string): string {
   return archived('machine') ? onThisMachine(path) : file;
 }
 
-async function compiled({ file, checkout }: Pick<Program, 'file' | 'checkout'>, native: boolean): Promise<string> {
+/** Tells the builds of one Go folder apart. Debian's version has no name, as in the archives that know no other. */
+export function libraryOf({ checkout, library }: Program): string | undefined {
+  return checkout?.folder ?? (library && !library.isDebians ? `${library.module} ${library.release}` : undefined);
+}
+
+async function compiled(program: Program, native: boolean): Promise<string> {
+  const { file, checkout, library } = program;
   const { compileGo } = await import('./go/compile.js');
-  return await askHost(`a build of ${file}`, [checkout?.folder, native], () => compileGo(file, { checkout, native }));
+  return await askHost(`a build of ${file}`, [libraryOf(program), native], () =>
+    compileGo(file, { checkout, library, native }),
+  );
 }
 
 export function isForLinux(program: Program): boolean {
@@ -124,17 +127,17 @@ async function loadNative(program: Program): Promise<GuestProgram> {
 }
 
 /** The variable that hands a built Go program to the container in which Assay starts again. There is no Go there. */
-function variableFor({ file, checkout }: Program): string {
-  const sources = [file, checkout?.folder ?? ''].map((path) => relative('.', path).replaceAll(sep, '/'));
+function variableFor(program: Program): string {
+  const sources = [program.file, libraryOf(program) ?? ''].map((path) => relative('.', path).replaceAll(sep, '/'));
   return `ASSAY_BUILT_${Buffer.from(sources.join()).toString('hex')}`;
 }
 
-/** By folder and checkout. A hunt gives each run other arguments, and Go needs a while even to find nothing to build. */
+/** By folder and library. A hunt gives each run other arguments, and Go needs a while even to find nothing to build. */
 const built = new Map<string, string>();
 
-async function builtForLinux({ file, checkout }: Program): Promise<string> {
-  const key = JSON.stringify([resolve(file), versionOf(file), checkout?.folder]);
-  const path = built.get(key) ?? (await compiled({ file, checkout }, true));
+async function builtForLinux(program: Program): Promise<string> {
+  const key = JSON.stringify([resolve(program.file), versionOf(program.file), libraryOf(program)]);
+  const path = built.get(key) ?? (await compiled(program, true));
   built.set(key, path);
   return path;
 }

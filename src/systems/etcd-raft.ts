@@ -1,10 +1,11 @@
 import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { administration } from './libraries/administration.js';
 import { OFFERS, roamingClient } from './libraries/client.js';
-import { libraryNode, NATIVE_OPTION, sourceOption } from './libraries/node.js';
+import { libraryNode, NATIVE_OPTION, sourceOption, UPGRADES } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
+import { releaseOption } from './shared/releases.js';
 
 const RAW_NODE = 'func (rn *RawNode) BasicStatus()';
 
@@ -16,10 +17,11 @@ function limit(drawn: readonly number[]) {
   return wholeNumber(0, { min: 0 }).meta({ drawn });
 }
 
+const IN_DEBIAN = '3.4.23';
+
 export default defineSystem({
   name: 'etcd-raft',
-  description:
-    'The unmodified Raft library of etcd 3.4.23 with a small key-value store on top, in the simulator. Needs Go.',
+  description: 'The unmodified Raft library of etcd with a small key-value store on top, in the simulator. Needs Go.',
   options: z
     .object({
       reads: z
@@ -87,6 +89,10 @@ export default defineSystem({
         'maximum bytes of committed entries in one Ready (MaxCommittedSizePerReady); 0 uses the size limit of a message',
       ),
       native: NATIVE_OPTION,
+      release: releaseOption('version of the library, from 3.5.0 on, or 3.4.23', {
+        usual: '3.7.0',
+        formerly: IN_DEBIAN,
+      }),
       source: sourceOption('etcd-io/raft, etcd 3.4 or etcd 3.5'),
     })
     .refine(({ electionTimeoutMs, heartbeatMs }) => 2 * heartbeatMs <= electionTimeoutMs, {
@@ -100,6 +106,8 @@ export default defineSystem({
   offers: OFFERS,
   defaultNodes: 3,
   node: libraryNode('etcd', {
+    inDebian: IN_DEBIAN,
+    moduleOf: (release) => (/^3\.[0-5]\./.test(release) ? 'go.etcd.io/etcd/raft/v3' : 'go.etcd.io/raft/v3'),
     imported: 'go.etcd.io/etcd/raft',
     layouts: [
       { module: 'go.etcd.io/raft/v3', has: RAW_NODE },
@@ -128,5 +136,5 @@ export default defineSystem({
     // Use a short operation timeout: a follower forwards a proposal only once, so a client may never get an answer.
     runDefaults: { rate: 20, recoveryMs: 30_000, operationTimeoutMs: 2000 },
   },
-  administration: { ...administration, demotes: true, changeStages: ['learner', 'joint'] },
+  administration: { ...administration, upgrades: UPGRADES, demotes: true, changeStages: ['learner', 'joint'] },
 });

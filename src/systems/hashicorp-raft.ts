@@ -1,9 +1,10 @@
 import { defineSystem, durationMs, flag, majority, wholeNumber, z } from 'assay/plugin';
 import { administration } from './libraries/administration.js';
 import { OFFERS, roamingClient } from './libraries/client.js';
-import { libraryNode, NATIVE_OPTION, sourceOption } from './libraries/node.js';
+import { libraryNode, NATIVE_OPTION, sourceOption, UPGRADES } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
+import { releaseOption } from './shared/releases.js';
 
 /** After many failures, a leader backs off this long before it retries a follower. */
 const BACKOFF_MS = 10_000;
@@ -17,10 +18,11 @@ function electionMs({ electionTimeoutMs }: { electionTimeoutMs: number }): numbe
   return 4 * electionTimeoutMs;
 }
 
+const IN_DEBIAN = '1.1.2';
+
 export default defineSystem({
   name: 'hashicorp-raft',
-  description:
-    'The unmodified library hashicorp/raft 1.1.2 with a small key-value store on top, in the simulator. Needs Go.',
+  description: 'The unmodified library hashicorp/raft with a small key-value store on top, in the simulator. Needs Go.',
   options: z.object({
     reads: z
       .enum(['log', 'verify-leader'])
@@ -94,11 +96,14 @@ export default defineSystem({
         'extra library calls that nodes make occasionally: none, calls (Snapshot and ReloadConfig), or restarts (followers also restart with Shutdown and NewRaft)',
       ),
     native: NATIVE_OPTION,
+    release: releaseOption('version of the library, from 1.1.2 on', { usual: '1.7.3', formerly: IN_DEBIAN }),
     source: sourceOption('hashicorp/raft'),
   }),
   offers: OFFERS,
   defaultNodes: 3,
   node: libraryNode('hashicorp', {
+    inDebian: IN_DEBIAN,
+    moduleOf: () => 'github.com/hashicorp/raft',
     imported: 'github.com/hashicorp/raft',
     layouts: [{ module: 'github.com/hashicorp/raft', has: 'type TimeoutNowRequest struct' }],
     variants: [
@@ -131,5 +136,11 @@ export default defineSystem({
     varies: true,
     runDefaults: { rate: 20, recoveryMs: 3 * BACKOFF_MS },
   },
-  administration: { ...administration, returnsEmpty: false, demotes: true, changeStages: ['learner'] },
+  administration: {
+    ...administration,
+    upgrades: UPGRADES,
+    returnsEmpty: false,
+    demotes: true,
+    changeStages: ['learner'],
+  },
 });

@@ -52,6 +52,24 @@ export async function lacksGo(): Promise<boolean> {
   return lack('go', found ? undefined : 'there is no command `go`');
 }
 
+/** Whether this machine cannot build programs in Rust. Prints the reason. */
+export async function lacksCargo(): Promise<boolean> {
+  const found = (await execa('cargo', ['--version'], { reject: false })).exitCode === 0;
+  return lack('cargo', found ? undefined : 'there is no command `cargo`');
+}
+
+/** Tests that load packages with Go, cargo or Maven need a network and minutes, so they run only on request. */
+export function lacksPackages(): boolean {
+  return lack(
+    'packages',
+    isRequired('packages') ? undefined : 'to build published releases, set ASSAY_REQUIRE=packages',
+  );
+}
+
+function isRequired(name: string): boolean {
+  return required.has(name) || (required.has('all') && !required.has(`-${name}`));
+}
+
 /** The path of Chromium; undefined if there is none. Prints the reason. */
 export function findChromium(): string | undefined {
   const path = CHROMIUM_PLACES.find((place) => place !== undefined && existsSync(place));
@@ -62,8 +80,7 @@ export function findChromium(): string | undefined {
 /** Whether there is a reason to skip. Prints it, or throws if `ASSAY_REQUIRE` has this name. */
 export function lack(name: string, reason: string | undefined): boolean {
   if (reason === undefined) return false;
-  if (required.has(name) || (required.has('all') && !required.has(`-${name}`)))
-    throw new Error(`ASSAY_REQUIRE asks for ${name}, but ${reason}`);
+  if (isRequired(name)) throw new Error(`ASSAY_REQUIRE asks for ${name}, but ${reason}`);
   console.warn(`skipped: ${reason}`);
   return true;
 }

@@ -11,7 +11,7 @@ runs:
       run: |
         PATH=$RUNNER_TEMP/micromamba-bin:$PATH .ci/tools "$RUNNER_TEMP/tools"
         echo "$RUNNER_TEMP/tools/bin" >>"$GITHUB_PATH"
-        printf '%s\n' GOPROXY=off GOTOOLCHAIN=local >>"$GITHUB_ENV"
+        echo GOTOOLCHAIN=local >>"$GITHUB_ENV"
     - shell: bash
       run: |
         .ci/go-libraries "$RUNNER_TEMP/go-libraries"

@@ -15,6 +15,8 @@ export const REPRODUCIBLE = ['-trimpath', '-buildvcs=false'] as const;
 /** The first version that compiles for WASI, and that gets a newer toolchain if a module needs one. */
 export const LEAST_MINOR = 21;
 
+export const LOCKED = '-mod=readonly';
+
 export const go: Tool = {
   command: 'go',
   manifest: 'go.mod',
@@ -43,7 +45,7 @@ export function requireRelease({ folder, package: module, release }: Job): strin
   const file = join(folder, 'go.mod');
   const text = readFileSync(file, 'utf8');
   const wanted = `${module} v${release}`;
-  if (text.replace(/\s+/g, ' ').includes(` ${wanted} `)) return '-mod=readonly';
+  if (text.replace(/\s+/g, ' ').includes(` ${wanted} `)) return LOCKED;
   const kept = text.match(/^(module \S+|replace \S+ => \..*)/gm) ?? [];
   writeFileSync(file, [...kept, `go 1.${LEAST_MINOR}`, `require ${wanted}`, ''].join('\n'));
   return '-mod=mod';

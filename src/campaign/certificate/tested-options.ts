@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { programOptionsIn } from '../../core/contracts/program-options.js';
 import { getOrAdd, groupBy } from '../../core/kernel/maps.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { TestedOptions } from '../../results/store/tested.js';
@@ -13,6 +14,7 @@ export function testedBy(run: RunOptions, catalogue: Catalogue): TestedOptions {
   const parsed = parseOptions(`system ${system.name}`, system.options, run.systemOptions);
   const values = asWritten(system.options, parsed);
   const options: TestedOptions['options'] = { [`--${ownFlagName('nodes', system)}`]: { tried: [`${run.nodes}`] } };
+  const hasOwnProgram = programOptionsIn(system.options, run.systemOptions).length > 0;
   for (const [name, field] of Object.entries(system.options.shape)) {
     const [given, choices] = [run.systemOptions[name], choicesOf(field)];
     // The schema may turn a choice into something else.
@@ -20,7 +22,9 @@ export function testedBy(run: RunOptions, catalogue: Catalogue): TestedOptions {
     // Another program or a planted bug is no setting of this build.
     if (
       given === undefined &&
-      (name === 'mutant' || (value === undefined && ['bin', 'source', 'image'].includes(name)))
+      (name === 'mutant' ||
+        (hasOwnProgram && field.meta?.()?.choosesProgram) ||
+        (value === undefined && ['bin', 'source', 'image'].includes(name)))
     )
       continue;
     const text = value === undefined ? 'not set' : typeof value === 'object' ? JSON.stringify(value) : `${value}`;

@@ -23,7 +23,9 @@ export function changesBetween(before: Setup | undefined, now: Setup | undefined
   if (!before || !now) return undefined;
   const program = comparePrograms(before.programHash, now.programHash);
   const known = [
-    ...changedOptions(before.options, now.options).map((name) => `the option --${flagName(name)}`),
+    ...changedOptions(withoutProgram(before.options), withoutProgram(now.options)).map(
+      (name) => `the option --${flagName(name)}`,
+    ),
     ...changeOfLaunch(before, now),
     ...(program !== 'changed' && differsAtAll(before.programHash, now.programHash) ? ['the compose file'] : []),
   ];

@@ -112,7 +112,10 @@ export async function simplified<Options extends RunOptions>(
   const { catalogue, keptOptions } = environment;
   const system = findSystem(first.options, catalogue);
   const needed = keepsSize(system) ? system.defaultNodes : (system.leastNodes ?? 1);
-  const limits = { keptOptions, leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1) };
+  const limits = {
+    keptOptions: [...keptOptions, 'release'],
+    leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1),
+  };
   /** Number of candidates that are tried concurrently. */
   const span = Math.max(1, Math.floor(tries.width / stage.tries.simpler));
   let best = first;

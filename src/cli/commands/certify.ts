@@ -37,7 +37,7 @@ import {
   recoveryFlag,
   startTimeoutFlag,
 } from '../flags/load-flags.js';
-import { givenSystemOptions } from '../flags/system-flags.js';
+import { newSystemOptions } from '../flags/system-flags.js';
 import { choiceFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performCampaign } from '../perform-campaign.js';
@@ -160,13 +160,13 @@ async function optionsOf(
   requireSameShards(flags, nodeTraitsOf(system).backends.length > 1 ? { backend: flags.backend } : {});
   const backends = flags.backend
     ? namedBackends(flags.backend, catalogue)
-    : await usableBackends(system, givenSystemOptions(command, system), catalogue, session);
+    : await usableBackends(system, newSystemOptions(command, system), catalogue, session);
   const seed = flags.seed ?? randomSeed();
   const isDefault = (name: LoadOption) => command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default';
   const load = (name: LoadOption, value: number) => (isDefault(name) ? (system.runDefaults?.[name] ?? value) : value);
   const options: CertifyOptions = {
     system: system.name,
-    systemOptions: givenSystemOptions(command, system),
+    systemOptions: newSystemOptions(command, system),
     profile: flags.profile,
     backends,
     seed,

@@ -10,7 +10,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
-import { find } from '../../run/catalogue/catalogue.js';
+import { find, loadCatalogue } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
 import {
   addCampaignFlags,
@@ -60,7 +60,7 @@ a campaign by its id, the beginning of an id, or its folder.`,
       // both are in the same results folder.
       if (flags.resume !== undefined) refuseOtherFlags(command, undefined);
       const earlier = flags.resume === undefined ? undefined : await openCampaign(store, flags.resume, 'prove-fix');
-      const stored = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags);
+      const stored = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags, session);
       const { id, failed, population } = stored.failure;
       const used = [...failed, ...population].flatMap(({ usersPlugins = [] }) => usersPlugins);
       const catalogue = await loadPlugins(session, (all) => catalogueFor(id, used, all));
@@ -85,7 +85,12 @@ a campaign by its id, the beginning of an id, or its folder.`,
     });
 }
 
-async function newPlan(store: ResultsStore, name: string | undefined, flags: ProveFixFlags): Promise<ProofPlan> {
+async function newPlan(
+  store: ResultsStore,
+  name: string | undefined,
+  flags: ProveFixFlags,
+  session: Session,
+): Promise<ProofPlan> {
   if (name === undefined) {
     throw new AssayError(
       'bad-argument',
@@ -95,7 +100,8 @@ async function newPlan(store: ResultsStore, name: string | undefined, flags: Pro
   }
   requireSameShards(flags);
   const { failureRate: rate, runs, seed = randomSeed() } = flags;
-  return { ...planProof(await findFailure(store, name), { rate, runs, seed }), isConfirmed: flags.confirmFix };
+  const failure = await findFailure(store, name, false, await loadCatalogue(session.folder));
+  return { ...planProof(failure, { rate, runs, seed }), isConfirmed: flags.confirmFix };
 }
 
 async function earlierPlan(

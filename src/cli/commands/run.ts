@@ -21,7 +21,7 @@ import {
 } from '../flags/load-flags.js';
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
-import { givenSystemOptions } from '../flags/system-flags.js';
+import { newSystemOptions } from '../flags/system-flags.js';
 import { badValue, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performRun } from '../perform-run.js';
@@ -115,7 +115,7 @@ export function addRun(program: Command, session: Session): void {
 }
 
 function runOptions(systemName: string, flags: RunFlags, command: Command, catalogue: Catalogue): RunOptions {
-  const systemOptions = givenSystemOptions(command, find('system', systemName, catalogue.systems));
+  const systemOptions = newSystemOptions(command, find('system', systemName, catalogue.systems));
   const system = findSystem({ system: systemName, systemOptions }, catalogue);
   const own = ownDefaultsOf(system, systemOptions);
   const chosen = <Flag extends keyof RunFlags>(flag: Flag, ofSystem: RunFlags[Flag] | undefined): RunFlags[Flag] =>

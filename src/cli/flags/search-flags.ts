@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../campaign/search.js';
 import type { ExploreOptions } from '../../campaign/strategies/explore/explore.js';
+import { withRelease } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { ResultsStore } from '../../results/store/results.js';
@@ -93,8 +94,13 @@ export function chosenSearch(
   };
   const { runs, budgetMs: limitMs } = limitsOf(flags, earlier);
   const budgetMs = limitMs ?? ((runs ?? faults) === undefined ? DEFAULT_BUDGET_MS : undefined);
+  const systemOptions = withRelease(
+    system.options,
+    kept?.systemOptions ?? given.systemOptions,
+    kept ? 'stored' : 'new',
+  );
   return {
-    options: { ...given, seed: seed ?? randomSeed(), ...kept, faults },
+    options: { ...given, seed: seed ?? randomSeed(), ...kept, systemOptions, faults },
     limits: { earlier, runs, budgetMs, shrinks: true },
   };
 }

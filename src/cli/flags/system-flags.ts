@@ -1,4 +1,5 @@
 import { type Command, Help, Option } from 'commander';
+import { withRelease } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -256,6 +257,11 @@ export function givenSystemOptions(command: Command, system: System): Record<str
     given[option.optionName] = String(command.getOptionValue(name));
   }
   return given;
+}
+
+/** Like {@link givenSystemOptions}, for a new run or campaign: the default release counts as given. */
+export function newSystemOptions(command: Command, system: System): Record<string, string> {
+  return withRelease(system.options, givenSystemOptions(command, system), 'new');
 }
 
 export function hasSystemOptions(command: Command): boolean {

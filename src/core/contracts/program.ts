@@ -51,6 +51,16 @@ export interface Program {
    * of its usual version of that library.
    */
   readonly checkout?: Checkout | undefined;
+  /** Like `checkout`, which overrides it, for a published version of the library. */
+  readonly library?: LibraryRelease | undefined;
+}
+
+export interface LibraryRelease extends Omit<Checkout, 'folder'> {
+  readonly module: string;
+  /** Such as `1.7.3`. */
+  readonly release: string;
+  /** Whether it is the version in the program's file `debian.mod`, which then takes the place of `go.mod`. */
+  readonly isDebians?: boolean;
 }
 
 /** A user's checkout of the library that a Go program uses, and how the program adapts to that library's versions. */
@@ -71,7 +81,7 @@ export interface Checkout {
   }[];
   /**
    * Adaptations to versions. If the library's source contains the text `has`, the build gets the tag `tag`, and the
-   * program imports the package `imports`, if given, in place of the library.
+   * program imports the package `imports`, if given, in place of the library. The program may be written either way.
    */
   readonly variants: readonly { readonly has: string; readonly tag: string; readonly imports?: string }[];
 }

@@ -1,36 +1,28 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { thisArchitecture } from '../../backends/architecture.js';
-import type { Checkout } from '../../core/contracts/program.js';
+import { FOR_LINUX, REPRODUCIBLE } from '../../backends/releases/go.js';
+import type { Program } from '../../core/contracts/program.js';
 import { announcingBuild } from '../../core/modules/builds.js';
+import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { stage } from './checkout.js';
+import { stageOverCheckout } from './checkout.js';
 import { failureOf, notMain } from './failures.js';
 import { findLibraries } from './libraries.js';
 import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
+import { stageOverRelease } from './release.js';
 import { Toolchain } from './toolchain.js';
-
-/**
- * These flags keep paths and version-control data out of the module, so that it depends only on the content of its
- * sources.
- */
-const FLAGS = ['-trimpath', '-buildvcs=false'];
-
-/** `GOARCH` is named, because Go's default is the architecture of its own toolchain, or what `go env -w` has set. */
-const FOR_LINUX = { GOOS: 'linux', GOARCH: thisArchitecture()?.go ?? '' };
 
 const filesIn = (list: string) => `{{range .${list}}}{{$.ImportPath}}\t{{$.Dir}}\t{{.}}\n{{end}}`;
 /** A template of `go list`: a line for each source file outside the standard library, for each `go.mod`, and for each package. */
 const SOURCES = `{{if not .Standard}}${['GoFiles', 'SFiles', 'EmbedFiles'].map(filesIn).join('')}{{with .Module}}{{if .GoMod}}{{.Path}} {{.GoVersion}}\n{{end}}{{end}}package {{.Name}}\n{{end}}`;
 
-export interface CompileOptions {
+export interface CompileOptions extends Pick<Program, 'checkout' | 'library'> {
   /** Further flags of `go build`. */
   readonly flags?: readonly string[];
   /** The path of the module. Default: one in the cache. */
   readonly out?: string;
-  readonly checkout?: Checkout | undefined;
   /** Whether to build a Linux program for this machine, instead of a module. Default: false. */
   readonly native?: boolean | undefined;
   readonly signal?: AbortSignal;
@@ -45,18 +37,19 @@ export interface CompileOptions {
  * does not compile
  */
 export async function compileGo(path: string, options: CompileOptions = {}): Promise<string> {
-  const { out, checkout, native, signal } = options;
+  const { out, checkout, library, native, signal } = options;
   const scratch = mkdtempSync(join(tmpdir(), 'assay-go-'));
   try {
-    const staged = checkout && stage(resolve(path), checkout, scratch);
+    const staged = checkout
+      ? stageOverCheckout(resolve(path), checkout, scratch)
+      : library && (await stageOverRelease(resolve(path), library, scratch));
     const folder = staged?.folder ?? resolve(path);
     const flags = [...(options.flags ?? []), ...(staged?.flags ?? [])];
     // A staged folder is temporary, and means nothing to the user.
-    const name = checkout ? `the node over ${resolve(checkout.folder)}` : folder;
+    const over = checkout ? resolve(checkout.folder) : library && `${library.module} ${library.release}`;
+    const name = over ? `the node over ${over}` : folder;
     const toolchain = await Toolchain.find(folder, scratch, name);
-    const lookup = staged?.workspace
-      ? { env: { GOWORK: staged.workspace, GO111MODULE: 'on' }, args: ['.'], missing: [] }
-      : await findLibraries(folder, scratch);
+    const lookup = staged?.lookup ?? (await findLibraries(folder, scratch));
     const env = native ? { ...lookup.env, ...FOR_LINUX } : lookup.env;
     const go = async (args: readonly string[]) => {
       const { failed, stdout, stderr } = await toolchain.run(args, { cwd: folder, env, signal });
@@ -64,7 +57,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
       if (failed) throw failureOf(name, stderr, lookup, toolchain);
       return stdout;
     };
-    const program = [...FLAGS, ...flags, ...lookup.args];
+    const program = [...REPRODUCIBLE, ...flags, ...lookup.args];
     const [files, sources] = await Promise.all([
       go(['list', ...lookup.args.slice(0, -1), ...LIST_FILES]),
       go(['list', '-deps', '-f', SOURCES, ...program]),
@@ -73,8 +66,8 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
     const overlay = native ? new Map<string, string>() : deriveOverlay(toolchain, files.trim().split('\n'));
     const module =
       out ??
-      join(
-        cacheFolder(),
+      lastingCacheFolder(
+        'go',
         `${hashOf([toolchain.version, ...flags, ...overlay.values()], sources)}.${native ? `linux-${process.arch}` : 'wasm'}`,
       );
     if (out === undefined && existsSync(module)) return module;
@@ -83,9 +76,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
     try {
       const build = () =>
         go(['build', `-overlay=${writeOverlay(overlay, toolchain.root, scratch)}`, '-o', unfinished, ...program]);
-      await (out === undefined
-        ? announcingBuild(`compiling the Go code in ${resolve(checkout?.folder ?? path)}`, build)
-        : build());
+      await (out === undefined ? announcingBuild(`compiling the Go code in ${over ?? folder}`, build) : build());
       renameSync(unfinished, module);
     } finally {
       rmSync(unfinished, { force: true });
@@ -96,12 +87,8 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
   }
 }
 
-function cacheFolder(): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'assay', 'go');
-}
-
 function hashOf(settings: readonly string[], sources: string): string {
-  const hash = createHash('sha256').update(`${settings.join('\0')} ${FLAGS} ${process.env.GOFLAGS ?? ''}`);
+  const hash = createHash('sha256').update(`${settings.join('\0')} ${REPRODUCIBLE} ${process.env.GOFLAGS ?? ''}`);
   for (const line of sources.split('\n')) {
     const [name, folder = '', file] = line.split('\t');
     hash.update(`\0${name}\0${file}\0`);

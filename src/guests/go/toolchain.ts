@@ -1,12 +1,8 @@
 import { symlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { execa } from 'execa';
+import { go, LEAST_MINOR } from '../../backends/releases/go.js';
 import { AssayError } from '../../core/kernel/errors.js';
-
-/** Go 1.21 is the first version that compiles for WASI. */
-const LEAST_MINOR = 21;
-
-const HOW_TO_GET = `Install Go 1.${LEAST_MINOR} or newer from https://go.dev/dl, or with \`micromamba install -c conda-forge go-nocgo\`.`;
 
 const FOR_WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
 
@@ -37,7 +33,7 @@ export class Toolchain {
    */
   static async find(folder: string, scratch: string, name: string): Promise<Toolchain> {
     const refuse = (reason: string) =>
-      new AssayError('unsupported', `${name} is a Go program, but ${reason}`, HOW_TO_GET);
+      new AssayError('unsupported', `${name} is a Go program, but ${reason}`, go.howToInstall);
     const asked = ['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE'];
     const { failed, code, stdout, stderr } = await execa('go', asked, { cwd: folder, reject: false });
     if (failed) throw refuse(code === 'ENOENT' ? 'there is no command `go`' : `\`go env\` fails: ${stderr}`);

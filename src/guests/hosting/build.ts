@@ -11,7 +11,7 @@ import type { Program } from '../../core/contracts/program.js';
 import { forNode, imageOf, type NodeCommand, type ServerImage } from '../../core/contracts/system.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { isFolder } from '../../core/reading/files.js';
-import { isForLinux, loadGuest } from '../load.js';
+import { isForLinux, libraryOf, loadGuest } from '../load.js';
 import { plainVariables } from './env-file.js';
 import { programOf, programOfServer } from './programs.js';
 
@@ -26,12 +26,12 @@ export async function buildOfGuests(wanted: WantedBuild): Promise<Build> {
   const isNew = (subject: unknown): boolean => met.size < met.add(JSON.stringify(subject)).size;
 
   const addProgram = async (program: Program, command: NodeCommand | undefined): Promise<void> => {
-    const { file, lockStep, checkout } = program;
+    const { file, lockStep } = program;
     if (!isNew([program, command])) return;
     if (lockStep || (isForLinux(program) && !isFolder(file))) lines.push(...linesOf(program, command));
     // The simulator compiles or runs this code itself, and so knows all of it.
     else if (isNew(program)) {
-      const name = `${partName(resolve(checkout?.folder ?? file))} (${isForLinux(program) ? 'built for Linux' : 'in the sandbox'})`;
+      const name = `${partName(resolve(libraryOf(program) ?? file))} (${isForLinux(program) ? 'built for Linux' : 'in the sandbox'})`;
       parts.push({ [name]: (await loadGuest(program)).hash });
     }
   };

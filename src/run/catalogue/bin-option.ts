@@ -8,6 +8,7 @@ const BIN = z
   .string()
   .min(1)
   .optional()
+  .meta({ choosesProgram: true })
   .describe("the program to run on the nodes instead of the adapter's default: a path, or a command in PATH");
 
 /** Adds the option `bin` if the nodes have a `program`, unless the adapter has an option of that name. */

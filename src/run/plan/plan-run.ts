@@ -2,6 +2,7 @@ import type { Backend } from '../../backends/cluster.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
+import { withRelease } from '../../core/contracts/program-options.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
@@ -51,9 +52,11 @@ export interface RunPlan {
  *
  * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
  */
-export async function planRun(options: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
-  const system = findSystem(options, catalogue);
+export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
+  const system = findSystem(given, catalogue);
   requireFlat(system);
+  const origin = given.schedule ? 'stored' : 'new';
+  const options = { ...given, systemOptions: withRelease(system.options, given.systemOptions, origin) };
   const backend = find('backend', options.backend, catalogue.backends);
   const traits = traitsOf(options.backend, catalogue);
   const workload = findWorkload(system, options.workload, catalogue);

@@ -1,9 +1,11 @@
 import type { Nemesis } from '../../core/contracts/nemesis.js';
-import { withChanges } from '../../core/contracts/program-options.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { programOptionsIn, withChanges } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { runNodes } from '../../core/kernel/ids.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { validateRunOptions } from './validate-run-options.js';
@@ -54,7 +56,24 @@ export function planUpgrade(
     withChanges(system.options, run.systemOptions, changes),
   );
   validateRunOptions(system, parsed, run, traits);
+  const other = programOptionsIn(system.options, changes).find((name) => parsed[name] !== systemOptions[name]);
+  if (other !== undefined && keepsCommand(system, run, systemOptions, parsed)) {
+    throw new AssayError(
+      'bad-option',
+      `nemesis ${nemesis.name} cannot change the option "${other}" here: the nodes would restart with the same program`,
+      'Begin with --release or --bin, not --image. An adapter that wraps the `command` of another must pass on its whole argument.',
+    );
+  }
   return Object.fromEntries(Object.keys(changes).map((name) => [name, parsed[name]]));
+}
+
+/** One image has all versions, so only a node's command can choose another. */
+function keepsCommand(system: System, run: RunOptions, firstOptions: unknown, later: unknown): boolean {
+  const { image } = nodeTraitsOf(system);
+  const nodes = runNodes(run);
+  const commandWith = (options: unknown) =>
+    JSON.stringify(image?.command({ id: nodes[0] ?? '', nodes, options, firstOptions }));
+  return image !== undefined && commandWith(firstOptions) === commandWith(later);
 }
 
 /** Users may write an option as on the command line: `snapshot-entries`. */

@@ -27,6 +27,7 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
 export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOptions {
   return {
     ...options,
+    systemOptions: { ...planned.systemOptions, ...options.systemOptions },
     ...switched(
       FRESH_DEFAULTS.filter((name) => planned[name]),
       true,

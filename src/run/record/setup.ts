@@ -71,7 +71,8 @@ export function isOfOtherProgram(schedule: Schedule | undefined, facts: RunRecor
   return schedule?.programHash !== undefined && comparePrograms(schedule.programHash, facts.programHash) !== 'same';
 }
 
-/** Where the program is does not matter. Its hash tells whether it is another. */
+/** The program's path and version number do not matter. Its hash tells whether it is another. */
 export function withoutProgram({ bin: _, source: __, ...others }: RunOptions['systemOptions']): Setup['options'] {
-  return others;
+  const { release, ...settings } = others;
+  return /^v?\d+\.\d+\.\d/.test(String(release)) ? settings : others;
 }

@@ -24,6 +24,7 @@ export function sourceOption(library: string) {
     .string()
     .min(1)
     .optional()
+    .meta({ choosesProgram: true })
     .describe(`build the node with your own copy of the library: the path to a checkout of ${library}`);
 }
 
@@ -32,21 +33,28 @@ export const NATIVE_OPTION = flag(false)
   .meta({ drawn: [...Array(11).fill(false), true] })
   .describe('run as a Linux program instead of WebAssembly, so that Assay can see functions and pause threads');
 
+interface Versions extends Omit<NonNullable<Program['checkout']>, 'folder'> {
+  /** The version in the node's `debian.mod`. */
+  readonly inDebian: string;
+  moduleOf(release: string): string;
+}
+
+export const UPGRADES = { options: ['release', 'source'], otherVersion: () => undefined };
+
 /** Describes the Go node in the given subfolder. The node gets its options as JSON, and speaks Maelstrom's protocol. */
-export function libraryNode(folder: string, versions?: Omit<NonNullable<Program['checkout']>, 'folder'>): ProgramNode {
+export function libraryNode(folder: string, versions?: Versions): ProgramNode {
   const file = `${import.meta.dirname}/${folder}`;
   const speech = optionsSchema.parse({ status: true, durable: true });
   return {
     kind: 'program',
-    program({ source, native, ...options }) {
-      const checkout = versions && typeof source === 'string' ? { ...versions, folder: source } : undefined;
+    program({ source, release, native, ...options }) {
       const hasConnections = options.transport === 'tcp';
       return {
         file,
         args: [JSON.stringify(options)],
         simulated: true,
         native: native === true,
-        checkout,
+        ...(versions && chosenLibrary(versions, source, release)),
         hasConnections,
       };
     },
@@ -61,6 +69,13 @@ export function libraryNode(folder: string, versions?: Omit<NonNullable<Program[
       },
     }),
   };
+}
+
+/** An adapter that builds on ours may lack the option `release`. */
+function chosenLibrary({ inDebian, moduleOf, ...ways }: Versions, source: unknown, given: unknown): Partial<Program> {
+  if (typeof source === 'string') return { checkout: { ...ways, folder: source } };
+  const release = String(given ?? inDebian);
+  return { library: { ...ways, module: moduleOf(release), release, isDebians: release === inDebian } };
 }
 
 /** Like {@link libraryNode}, for a node in JavaScript. Its messages are the library's own, and are not checked. */

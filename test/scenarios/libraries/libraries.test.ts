@@ -9,13 +9,13 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { lacksRaftLibraries } from '../../support/libraries.js';
 import { nightly, sized } from '../../support/nightly.js';
-import { lacksGo } from '../../support/requirements.js';
+import { lacksGo, lacksPackages } from '../../support/requirements.js';
 import { inTurn } from '../../support/turns.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
-const LACKS = { go: await lacksGo(), libraries: await lacksRaftLibraries() };
+const LACKS = { go: await lacksGo(), libraries: await lacksRaftLibraries(), packages: lacksPackages() };
 
-inTurn(describe.skipIf(LACKS.libraries)).each(['hashicorp-raft', 'etcd-raft'])('%s', (system) => {
+inTurn(describe.skipIf(LACKS.packages)).each(['hashicorp-raft', 'etcd-raft'])('%s', (system) => {
   it.each(sized([1], [1, 2, 3]))('replaces its leader, takes snapshots and survives kills (seed %i)', async (seed) => {
     const once = { rounds: '1', duration: '3s' };
     const nemeses = [
@@ -70,7 +70,7 @@ inTurn(describe.skipIf(LACKS.libraries)).each(['hashicorp-raft', 'etcd-raft'])('
   });
 });
 
-describe.skipIf(LACKS.libraries)('a node', () => {
+describe.skipIf(LACKS.libraries)("a node of Debian's release", () => {
   const ONCE = 'rounds=1,duration=1s';
   async function runWith(system: string, systemOptions: Record<string, string>, faults: readonly string[]) {
     const nemeses = parsePluginSpecs('nemesis', faults.map((fault) => `${fault},${ONCE}`).join());
@@ -83,11 +83,15 @@ describe.skipIf(LACKS.libraries)('a node', () => {
   inTurn(it)(
     'over etcd-raft stays in a joint configuration, demotes a voter, and applies slowly on another goroutine',
     async () => {
-      const { counts, checks } = await runWith('etcd-raft', { loop: 'apart', changes: 'joint', syncCommit: 'false' }, [
-        'membership:change=joint,interval=1ms',
-        'membership:change=learner,interval=4s',
-        'disk:kind=slow-apply,delay=50ms,interval=7s',
-      ]);
+      const { counts, checks } = await runWith(
+        'etcd-raft',
+        { release: '3.4.23', loop: 'apart', changes: 'joint', syncCommit: 'false' },
+        [
+          'membership:change=joint,interval=1ms',
+          'membership:change=learner,interval=4s',
+          'disk:kind=slow-apply,delay=50ms,interval=7s',
+        ],
+      );
       expect(counts.faults).toMatchObject({ 'remove-member': { confirmed: 2 }, 'slow-apply': { confirmed: 1 } });
       expect(checks.find(({ checker }) => checker === 'membership')?.facts).toMatchObject({
         changes: 4,
@@ -99,7 +103,13 @@ describe.skipIf(LACKS.libraries)('a node', () => {
   inTurn(it)(
     "over hashicorp-raft uses the library's transport, returns with its disk, and survives a failed write",
     async () => {
-      const options = { transport: 'tcp', logStore: 'monotonic', chores: 'calls', electionTimeoutMs: '300ms' };
+      const options = {
+        release: '1.1.2',
+        transport: 'tcp',
+        logStore: 'monotonic',
+        chores: 'calls',
+        electionTimeoutMs: '300ms',
+      };
       const { counts, checks } = await runWith('hashicorp-raft', options, [
         'membership:change=remove,interval=1ms',
         'packet:kind=reset,interval=4s',
@@ -112,6 +122,19 @@ describe.skipIf(LACKS.libraries)('a node', () => {
       });
     },
   );
+});
+
+inTurn(it.skipIf(LACKS.packages)).each([
+  ['hashicorp-raft', '1.6.0', '1.7.3'],
+  ['etcd-raft', '3.5.21', '3.6.0'],
+])('%s is upgraded from %s to %s', { timeout: 900_000 }, async (system, release, later) => {
+  const nemeses = parsePluginSpecs('nemesis', `upgrade:to=release=${later},interval=2s,duration=4s,rounds=1`);
+  const options = { system, systemOptions: { release }, nodes: 3, nemeses, timeLimitMs: 12_000, rate: 20, seed: 1 };
+  const { facts, counts, checks } = await performTrial(runOptions(options), environment);
+  expect(counts.faults.upgrade?.confirmed).toBeGreaterThan(0);
+  expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+  // Those of the two programs, and that of the whole build.
+  expect(new Set(String(facts.programHash).split(', ')).size).toBe(3);
 });
 
 describe.skipIf(LACKS.libraries)('a checkout', () => {

@@ -5,6 +5,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import type { NumberedTry, ProofState, TriedFailure, Try } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import {
   type Build,
   isTooRare,
@@ -91,7 +92,7 @@ export class NearbyStrategy implements Strategy {
   }
 
   private changed({ options }: TriedFailure): RunOptions {
-    return { ...options, systemOptions: { ...options.systemOptions, ...this.proof.systemOptions } };
+    return withSystemOptions(options, this.proof.systemOptions, this.environment.catalogue);
   }
 
   private async prove(tried: TriedFailure, build: Build, peek: Peek): Promise<void> {

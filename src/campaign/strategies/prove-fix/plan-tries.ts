@@ -4,6 +4,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import type { TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
+import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { limitsFor } from '../../changed/try-request.js';
 import { shrinkFailure } from '../../shrink/shrink-failure.js';
@@ -36,7 +37,7 @@ export async function planTries(
   environment: NearbyEnvironment,
 ): Promise<TriedFailure> {
   const { failure, options, before = [] } = seen;
-  const changed = { ...options, systemOptions: { ...options.systemOptions, ...given } };
+  const changed = withSystemOptions(options, given, environment.catalogue);
   const newHash = await hashOf(changed, environment.catalogue);
   const isSame = (hash: string | undefined) => hash !== 'missing' && !differsAtAll(seen.failedOn?.programHash, hash);
   const hasOptions = Object.entries(given).some(([name, value]) => value !== options.systemOptions[name]);

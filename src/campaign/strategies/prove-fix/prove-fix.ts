@@ -7,7 +7,9 @@ import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { ResultsStore, type RunFolder } from '../../../results/store/results.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { mayRepeat } from '../../../results/verdict/unknowns.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
+import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { withOptions } from '../../../run/record/replay-command.js';
 import { setupOfRun } from '../../../run/record/setup.js';
@@ -83,13 +85,15 @@ export async function proveFix(plan: ProofPlan, given: CampaignEnvironment): Pro
   const { catalogue, store, shard } = environment;
   requireJobs(environment);
   const [first] = failure.failed as [SeenRun];
-  const { options } = requestOf(changed(first, plan));
+  const { options } = requestOf(changed(first, plan, environment.catalogue));
   const planned = await planRun(options, catalogue);
   const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
   const again = failure.nearby ? [] : failure.failed.map((run) => requestOf(run, AGAIN).title);
   const tried: TriedFailure[] = [];
   for (const each of failure.nearby ?? []) tried.push(await planTries(each, plan, environment));
-  const isNamed = failure.failed.every((run) => namesFix(run.systemOptions, changed(run, plan).systemOptions));
+  const isNamed = failure.failed.every((run) =>
+    namesFix(run.systemOptions, changed(run, plan, environment.catalogue).systemOptions),
+  );
   const { folder, record } = createCampaign(store, {
     system,
     profile: 'prove-fix',
@@ -161,7 +165,7 @@ class RepeatStrategy implements Strategy {
     const { shard } = this.record;
     const own = failure.failed.filter((_, index) => isOfShard(index, shard));
     yield* this.turnsOf(
-      own.map((run) => changed(run, this.plan)),
+      own.map((run) => changed(run, this.plan, this.catalogue)),
       AGAIN,
     );
     if (whyUncheckedAgain(this.record.proof)) return;
@@ -198,7 +202,7 @@ class RepeatStrategy implements Strategy {
 
   private drawn(number: number): SeenRun {
     const seen = this.population[number % this.population.length] as SeenRun;
-    return { ...changed(seen, this.plan), seed: hash32(`prove-fix #${number}`, this.plan.seed) };
+    return { ...changed(seen, this.plan, this.catalogue), seed: hash32(`prove-fix #${number}`, this.plan.seed) };
   }
 
   private isReplaced(number: number): boolean {
@@ -212,8 +216,8 @@ class RepeatStrategy implements Strategy {
   }
 }
 
-function changed(run: SeenRun, { systemOptions }: ProofPlan): SeenRun {
-  return { ...run, systemOptions: { ...run.systemOptions, ...systemOptions } };
+function changed(run: SeenRun, { systemOptions }: ProofPlan, catalogue: Catalogue): SeenRun {
+  return withSystemOptions(run, systemOptions, catalogue);
 }
 
 function requestOf({ judgesService, failed: _, ...options }: SeenRun, prefix = ''): RunRequest {

@@ -10,6 +10,7 @@ import type { Setup } from '../../../results/store/setup.js';
 import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
 import { type Failure, failureOf, firstFailureOf, nameOf, sameFailure } from '../../../results/verdict/failure.js';
 import { causeNameOf } from '../../../results/verdict/findings.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
 import { setupOfRun } from '../../../run/record/setup.js';
@@ -61,11 +62,17 @@ export const AGAIN = 'again: ';
  * of a failed run would select them in hindsight, and overstate the rate.
  *
  * @param bySeeds whether even a run with episodes is repeated with new seeds, as older proofs did
+ * @param catalogue tells which of a system's options an earlier proof has replaced
  * @throws AssayError if there is no such run or campaign, or if it found no violation
  */
-export async function findFailure(store: ResultsStore, name: string, bySeeds = false): Promise<SeenFailure> {
+export async function findFailure(
+  store: ResultsStore,
+  name: string,
+  bySeeds = false,
+  catalogue?: Catalogue,
+): Promise<SeenFailure> {
   if (isScheduleFile(name)) return toTry(name, [await failureInFile(name)]);
-  return isRun(store, name) ? failureOfRun(store, name, bySeeds) : failureOfCampaign(store, name, bySeeds);
+  return isRun(store, name) ? failureOfRun(store, name, bySeeds) : failureOfCampaign(store, name, bySeeds, catalogue);
 }
 
 export function toTry(id: string, nearby: readonly FailureToTry[]): SeenFailure {
@@ -113,7 +120,12 @@ function inItsCampaign(run: RunFolder): CampaignRun | undefined {
   return undefined;
 }
 
-async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boolean): Promise<SeenFailure> {
+async function failureOfCampaign(
+  store: ResultsStore,
+  name: string,
+  bySeeds: boolean,
+  catalogue?: Catalogue,
+): Promise<SeenFailure> {
   const { folder, record } = await openCampaign(store, name);
   const results = dirname(folder.path);
   const ofBugs = (record.bugs?.news ?? []).flatMap(({ runId, schedules: [first] }) =>
@@ -122,7 +134,7 @@ async function failureOfCampaign(store: ResultsStore, name: string, bySeeds: boo
   if (ofBugs.length > 0) return toTry(record.id, await Promise.all(ofBugs));
   if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
   const { tried } = record.proof ?? {};
-  const open = failuresOfProof(record.proof ?? {});
+  const open = failuresOfProof(record.proof ?? {}, catalogue);
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
   const folderOf = ({ runId }: CampaignRun) => new RunFolder(join(results, runId));
   if (open.length > 0) {

@@ -8,7 +8,9 @@ import { episodesIn, type RunOptions, type RunRecord } from '../../../results/st
 import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
+import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
 import { setupOfRun, setupOfSchedule, withFailedOn } from '../../../run/record/setup.js';
 import { withSteps } from '../../changed/decisive-moment.js';
@@ -98,17 +100,16 @@ export function failuresOfSearch({ id, failures = [] }: CampaignRecord, results:
 }
 
 /** The failures that an earlier proof did not find gone. If it still saw one, its tries tell how often that occurs. */
-export function failuresOfProof({
-  tried = [],
-  systemOptions: changed,
-  isConfirmed,
-}: Partial<ProofState>): FailureToTry[] {
+export function failuresOfProof(
+  { tried = [], systemOptions: changed, isConfirmed }: Partial<ProofState>,
+  catalogue?: Catalogue,
+): FailureToTry[] {
   return tried.flatMap((each) => {
     const { failure, options, after, failedOn, triedOn } = each;
     const { conclusion } = conclusionOf(each, isConfirmed);
     if (conclusion !== 'occurs') return conclusion === 'gone' ? [] : { failure, options, failedOn };
     const before = after.filter(({ kind }) => kind === undefined);
-    const own = { ...options, systemOptions: { ...options.systemOptions, ...changed } };
+    const own = withSystemOptions(options, changed, catalogue);
     return { failure, options: own, before, failedOn: triedOn };
   });
 }

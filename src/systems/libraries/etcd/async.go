@@ -5,9 +5,9 @@ package main
 import (
 	"math/rand"
 
+	raft "assay/etcd-raft/values"
+	raftpb "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
-	"go.etcd.io/etcd/raft/raftpb"
 )
 
 // dispatch handles a Ready under AsyncStorageWrites, where the work for the disk and the state machine comes as messages.

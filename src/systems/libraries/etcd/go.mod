@@ -1,11 +1,11 @@
 module assay/etcd-raft
 
-go 1.21
+go 1.26
 
 require (
 	assay/node v0.0.0
-	// The commit of the tag v3.4.23, which is no version of a module.
-	go.etcd.io/etcd c8b7831 // Debian: golang-etcd-server-dev 3.4.23
+	go.etcd.io/raft/v3 v3.7.0
+	google.golang.org/protobuf v1.36.11
 )
 
 replace assay/node => ../node

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
+	raft "assay/etcd-raft/values"
+	raftpb "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
-	"go.etcd.io/etcd/raft/raftpb"
 )
 
 var options struct {

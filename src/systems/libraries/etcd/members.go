@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
+	raft "assay/etcd-raft/values"
+	raftpb "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
-	"go.etcd.io/etcd/raft/raftpb"
 )
 
 // The lowest digits of an id are the place of its node, from 1. The library forbids to use an id again, so a server that is

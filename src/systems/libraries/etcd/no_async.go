@@ -2,6 +2,6 @@
 
 package main
 
-import "go.etcd.io/etcd/raft/raftpb"
+import raftpb "assay/etcd-raft/values"
 
 func (r *replica) dispatch([]raftpb.Message) { panic("this version has no AsyncStorageWrites") }

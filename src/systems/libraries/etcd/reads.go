@@ -3,8 +3,8 @@ package main
 import (
 	"slices"
 
+	raft "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
 )
 
 // A read waits first for its index from ReadIndex, and then until that is applied.

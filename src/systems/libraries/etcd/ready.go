@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	raft "assay/etcd-raft/values"
+	raftpb "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
-	"go.etcd.io/etcd/raft/raftpb"
 )
 
 // loop handles one Ready after another. While it waits, the library gets ticks and messages, as it does behind its Node.

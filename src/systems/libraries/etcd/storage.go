@@ -3,9 +3,9 @@ package main
 import (
 	"slices"
 
+	raft "assay/etcd-raft/values"
+	raftpb "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
-	"go.etcd.io/etcd/raft/raftpb"
 )
 
 // storage is the library's MemoryStorage, with a journal of all that changes it.

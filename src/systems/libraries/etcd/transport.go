@@ -1,9 +1,9 @@
 package main
 
 import (
+	raft "assay/etcd-raft/values"
+	raftpb "assay/etcd-raft/values"
 	"assay/node"
-	"go.etcd.io/etcd/raft"
-	"go.etcd.io/etcd/raft/raftpb"
 )
 
 // peers is what the transport knows of the other nodes.

@@ -1,5 +1,3 @@
-//go:build pointers
-
 package values
 
 import "go.etcd.io/raft/v3"

@@ -1,5 +1,3 @@
-//go:build pointers
-
 // Package values gives the library from version 3.7 on, whose messages are pointers with optional fields, the interface of the
 // earlier versions. It takes the place of both raft and raftpb, has only what the node uses, and only converts.
 package values
