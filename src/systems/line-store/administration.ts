@@ -1,0 +1,46 @@
+import type { MembershipChange, MembershipReply, NodeId, ProbeResult, Requests } from 'assay/plugin';
+import { ask, isOk } from './client.js';
+import { identityFiles, memberId, nodeOf, withAddress } from './identity.js';
+import { PROBE_TIMEOUT_MS, type Report, readReport } from './status.js';
+
+/** Adds a node only once it runs, because only the node knows which member it is. */
+export async function changeMembership(
+  requests: Requests,
+  leader: NodeId,
+  { change, node, wiped, staysLearner }: MembershipChange,
+): Promise<MembershipReply> {
+  // After a linearizable read, the report has every committed change.
+  const read = await ask(requests, leader, 'read null', PROBE_TIMEOUT_MS);
+  if (!isOk(read)) return { confirmed: false, detail: `${leader} does not serve: ${read}` };
+  const report = await readReport(requests, leader);
+  if (!report) return { confirmed: false, detail: `${leader} does not list the members` };
+  if (change === 'add') {
+    const files = wiped ? identityFiles(memberId(node, report.appliedIndex)) : {};
+    return { confirmed: true, postponed: true, files, detail: `${node} will be added once it runs` };
+  }
+  // Ask even if the node is not listed: its removal may not be committed yet.
+  if (change === 'remove' && !staysLearner)
+    return order(requests, leader, `remove ${listedId(report, node) ?? memberId(node)}`, `remove ${node}`);
+  const id = (await readReport(requests, node))?.id ?? listedId(report, node);
+  if (id === undefined) return { confirmed: false, detail: `${node} does not answer` };
+  const role = staysLearner ? 'learner' : 'voter';
+  return order(requests, leader, `${role} ${withAddress(id)}`, `make ${node} a ${role}`);
+}
+
+export async function transferLeadership(requests: Requests, leader: NodeId, target: NodeId): Promise<ProbeResult> {
+  const report = await readReport(requests, leader);
+  const id = report && listedId(report, target);
+  if (id === undefined) return { confirmed: false, detail: `${leader} does not list ${target}` };
+  return order(requests, leader, `transfer ${id}`, `make way for ${target}`);
+}
+
+/** The latest member on that node. */
+function listedId({ voters, learners }: Report, node: NodeId): number | undefined {
+  const ids = [...voters.flat(), ...learners].filter((id) => nodeOf(id) === node);
+  return ids.length > 0 ? Math.max(...ids) : undefined;
+}
+
+async function order(requests: Requests, leader: NodeId, request: string, wish: string): Promise<ProbeResult> {
+  const answer = await ask(requests, leader, request);
+  return { confirmed: isOk(answer), detail: `${leader}, asked to ${wish}: ${answer}` };
+}
