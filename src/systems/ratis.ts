@@ -18,6 +18,8 @@ const JAVA_FLAGS = [
   ...['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'],
   ...['-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote'],
   '-Dorg.apache.ratis.thirdparty.io.netty.transport.noNative=true',
+  // Otherwise a hot loop stays interpreted, because the simulator runs the compiler's thread only after a system call.
+  '-Xbatch',
 ];
 
 const releases = new Releases({
