@@ -43,7 +43,11 @@ export function withoutIdleCues(run: RunOptions, catalogue: Catalogue): RunOptio
  *
  * @param name the nemesis that takes the node away
  */
-export function withLastResort(run: RunOptions, isLeaderless: boolean, name = 'partition'): RunOptions {
+export function withLastResort<Run extends Pick<RunOptions, 'nodes' | 'nemeses'>>(
+  run: Run,
+  isLeaderless: boolean,
+  name = 'partition',
+): Run {
   if (run.nodes < LEAST_NODES || run.nemeses.length === 0) return run;
   const shape = isLeaderless ? 'isolate-one' : 'isolate-leader';
   const victim = name === 'partition' ? { shape } : { target: isLeaderless ? 'one' : 'leader' };

@@ -6,6 +6,7 @@ import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Health, leavesOutsiders } from './health.js';
+import { type LagUnderLoad, LEFT_BEHIND, reachedByHalf } from './lag-under-load.js';
 import type { ProgressRule } from './progress-rule.js';
 
 /**
@@ -15,9 +16,6 @@ import type { ProgressRule } from './progress-rule.js';
 export const LEAST_PATIENCE_MS = 30_000;
 
 export const CATCH_UP = 'catch-up';
-
-/** The rule of `catch-up` and `healed-majority` that a node breaks if it does not catch up. */
-export const LEFT_BEHIND = 'left-behind';
 
 /** If no status arrives for this long, the harness has stopped polling. */
 const SILENCE_US = 10_000_000;
@@ -38,7 +36,7 @@ interface Goal {
 /**
  * Checks that no node is left behind: after all faults, each must reach the commit index that half of the nodes have.
  * Clients do not notice a stuck node while the others form a quorum, but the cluster then tolerates one fault less than
- * it should.
+ * it should. It also tells what {@link LagUnderLoad} has found before that.
  *
  * Traitors (Byzantine nodes) are not checked. Honest nodes must catch up even if scripted traitors stay to the end, unless
  * there are more than the cluster tolerates. A twin that stays may keep a node in the dark, as most protocols allow.
@@ -70,11 +68,13 @@ export class CatchUp implements ProgressRule {
     private readonly nodes: readonly NodeId[],
     patienceMs: number,
     private readonly reportsCounter: () => boolean = () => false,
+    readonly underLoad?: LagUnderLoad,
   ) {
     this.patienceUs = usFromMs(Math.max(LEAST_PATIENCE_MS, patienceMs));
   }
 
   observe(event: RunEvent): void {
+    this.underLoad?.observe(event);
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
@@ -101,10 +101,16 @@ export class CatchUp implements ProgressRule {
     return this.outsiders.flatMap(({ nodes = [] }) => nodes);
   }
 
+  /** Empty until the final reads. The history of an interrupted run may lack the fault that explains a lag. */
+  foundUnderLoad(): Anomaly[] {
+    return (this.goal && this.underLoad?.anomalies) ?? [];
+  }
+
   conclude(): CheckResult {
     const { name: checker, goal } = this;
     if (this.reportsCounter()) return notJudged(checker, "the adapter's `commitIndex` restarts with each term");
-    const anomalies = [...this.outsiders, ...this.overdue().map((laggard) => this.anomalyOf(laggard))];
+    const lasting = [...this.outsiders, ...this.overdue().map((laggard) => this.anomalyOf(laggard))];
+    const anomalies = lasting.length > 0 ? lasting : this.foundUnderLoad();
     const [first] = anomalies;
     if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
     const reason = this.whyNotJudged();
@@ -176,10 +182,9 @@ export class CatchUp implements ProgressRule {
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
     if (this.health.isBetrayed)
       this.excuse ??= 'a traitor was still active, and may have withheld messages from an honest node';
-    const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
     // Take the median: the index that half of the honest nodes have reached. Those are at least f+1 nodes, enough for a
     // replica of a Byzantine protocol to trust them.
-    const commitIndex = indexes.sort((left, right) => left - right)[Math.floor(indexes.length / 2)];
+    const commitIndex = reachedByHalf(this.standings.values());
     if (commitIndex !== undefined) this.goal = { commitIndex, fromUs };
   }
 

@@ -13,7 +13,7 @@ import { TcpWaits } from './tcp-waits.js';
  * Upper bound on how long a healed fault can still have an effect: Linux's longest TCP retransmission timeout
  * (`TCP_RTO_MAX`).
  */
-const LONGEST_AFTERMATH_US = usFromMs(120_000);
+export const LONGEST_AFTERMATH_US = usFromMs(120_000);
 
 /** The nemesis name of the `kill` with which a run starts a crashed node again. */
 export const AFTER_CRASH = 'restart after a crash';

@@ -8,10 +8,11 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY, Availability } from './availability.js';
-import { CatchUp, LEFT_BEHIND } from './catch-up.js';
+import { CatchUp, LEAST_PATIENCE_MS } from './catch-up.js';
 import { ClientErrors } from './client-errors.js';
 import { HEALED_MAJORITY, HealedMajority } from './healed-majority.js';
 import { Health } from './health.js';
+import { LagUnderLoad, LEFT_BEHIND } from './lag-under-load.js';
 import { Leaderships } from './leaderships.js';
 import { type ProgressLimits, progressLimitsOf } from './limits.js';
 import { measuredSteadiness } from './measured-steadiness.js';
@@ -115,9 +116,11 @@ export class Liveness {
     this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses), readsFirst });
 
     const trustsStatus = !system.guessesRoles?.(systemOptions);
+    const underLoadMs = Math.max(LEAST_PATIENCE_MS, catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs);
+    const underLoad = new LagUnderLoad(health, usFromMs(underLoadMs), () => this.isExcused);
     // The limit grows with the run's length: a longer run produces a larger snapshot, and TCP backs off for longer.
-    const patienceMs = Math.max(catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs + timeLimitMs);
-    const catchUp = new CatchUp(health, nodes, patienceMs, () => options.status.reportsCounter());
+    const patienceMs = Math.max(underLoadMs, recoveryMs + timeLimitMs);
+    const catchUp = new CatchUp(health, nodes, patienceMs, () => options.status.reportsCounter(), underLoad);
     const isPromised = trustsStatus && catchUpMs !== undefined;
     this.catchUp = isPromised && virtualTime ? catchUp : undefined;
     this.lateCatchUp = (virtualTime ? !isPromised && options.reportsLeader : isPromised) ? catchUp : undefined;
@@ -130,7 +133,7 @@ export class Liveness {
       options.healsMajorityFirst && (isPromised || (trustsStatus && steadiness))
         ? new HealedMajority(health, {
             cluster: this.quorumRule,
-            patienceMs: Math.max(catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs),
+            patienceMs: underLoadMs,
             operationTimeoutMs,
             backsOff: steadiness?.backsOff === true || system.programOfClient !== undefined,
             judgesLaggards: () => this.judgesLaggards,
@@ -310,6 +313,12 @@ export class Liveness {
     const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND;
     // If a traitor stays, the result itself says why it is not judged.
     if (isProven || (result.verdict === 'valid' && (lastPhase?.settled || this.health.isBetrayed))) return [result];
+    const [lag] = rule.foundUnderLoad();
+    if (lag && result.anomalies.includes(lag)) {
+      if (this.limits.catchUpMs !== undefined) return [result];
+      const summary = `Suspicious: ${lag.title}. Declare \`catchUpMs\` in the adapter to make this a violation.`;
+      return [{ ...result, verdict: 'valid', caveat: 'warning', summary, ...allMarked(result, 'no-promise') }];
+    }
     const summary =
       'Not checked: the run never reached the phase in which Assay waits for nodes to catch up while updates succeed.';
     return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, ...allMarked(result, 'no-promise') }];

@@ -209,6 +209,11 @@ export const runOptionsSchema = z.object({
    */
   watchesElections: z.boolean().optional(),
   /**
+   * Whether an episode of guests waits for its lagging nodes. Older runs have other events. Default: true, except with a
+   * schedule, whose times include such waits.
+   */
+  awaitsCatchUp: z.boolean().optional(),
+  /**
    * Whether Linux programs see the same on every machine: the project's path, `PATH`, the order of a folder's entries, and
    * the inodes and owners of files. Older runs and schedules have other events. Default: true, except with a schedule.
    */

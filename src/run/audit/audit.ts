@@ -89,9 +89,14 @@ export class Audit {
    *
    * @param nemeses those of the episode that have `after=episode` or `after=quorum`
    * @param recover waits until the whole cluster serves
-   * @returns false if it does not
+   * @param catchUp waits for the lagging nodes, which the crash could cure. Undefined if there is none.
+   * @returns false if the cluster does not serve
    */
-  async run(nemeses: readonly PlannedNemesis[], recover: () => Promise<boolean>): Promise<boolean> {
+  async run(
+    nemeses: readonly PlannedNemesis[],
+    recover: () => Promise<boolean>,
+    catchUp: () => Promise<void> | undefined,
+  ): Promise<boolean> {
     const { reads } = this;
     const { injector, signal } = this.context;
     const sparing = nemeses.find(leavesBareQuorum);
@@ -103,6 +108,8 @@ export class Audit {
     // An older value may have been shown rightly, but then the newer one must not return.
     if (shown) await Promise.all(shown.nodes.map((node) => reads.askWhileItAnswers(node, shown.reads)));
     await reads.askEach();
+    const catchingUp = catchUp();
+    if (catchingUp) await catchingUp;
     const crashing = nemeses.filter((each) => each.after === 'episode');
     const hasCrashed = !signal.aborted && !injector.hasLostNode && (await this.crashAll(crashing));
     if (hasCrashed) {

@@ -14,6 +14,8 @@ interface EpisodesContext {
   readonly play: (nemeses: readonly PlannedNemesis[], untilUs: Micros) => Promise<unknown>;
   /** Whether the statuses since this time show a cluster at which the next faults can aim. */
   readonly isInOrder: (sinceUs: Micros) => boolean;
+  /** Waits for the lagging nodes. Undefined if there is none. */
+  readonly untilCaughtUp: () => Promise<void> | undefined;
   /** Makes one more operation due at once. */
   readonly addOperation: () => void;
   /** Undefined if the episodes have no audits. */
@@ -43,7 +45,8 @@ const PLACE_MS = 200;
 
 /**
  * Plays the nemeses that have the option `episode`, one episode after another on the same cluster. An episode is its
- * faults, their heal, and the wait until the cluster has served a read and an update again. Then comes its audit.
+ * faults, their heal, and the wait until the cluster has served a read and an update again. Then come its audit,
+ * and the wait for lagging nodes.
  */
 export class Episodes {
   readonly progress = { begun: 0, of: 0 };
@@ -70,7 +73,7 @@ export class Episodes {
   }
 
   async run(): Promise<void> {
-    const { clock, play, mayGoOn, audit, episodeLoad } = this.context;
+    const { clock, play, mayGoOn, audit, episodeLoad, untilCaughtUp } = this.context;
     // A fault shows more once the cluster has something to lose. If it never serves, the first episode is still played.
     if (!this.unplayed.some(({ beginsAtOnce }) => beginsAtOnce)) await this.untilRecovered();
     while (this.unplayed.length > 0) {
@@ -88,7 +91,9 @@ export class Episodes {
       if (!only || !episodeLoad) await playFaults();
       else if (!(await episodeLoad.during(only, playFaults))) return;
       const recover = () => this.untilRecovered();
-      if (!(await (audit ? audit.run(own.filter(isOfAudit), recover) : recover()))) return;
+      if (!(await (audit ? audit.run(own.filter(isOfAudit), recover, untilCaughtUp) : recover()))) return;
+      const catchingUp = untilCaughtUp();
+      if (catchingUp) await catchingUp;
       if (!mayGoOn(this.progress.begun)) return;
     }
   }

@@ -9,6 +9,7 @@ import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import type { ScheduleWatch } from '../faults/schedule-watch.js';
 import type { TwinMeetings } from '../faults/twin-meetings.js';
+import { untilCaughtUp } from '../faults/until-caught-up.js';
 import { awaitsLeaderChange } from '../judge/run-checkers.js';
 import type { Clients } from '../load/clients.js';
 import type { EpisodeLoad } from '../load/episode-load.js';
@@ -131,10 +132,12 @@ function playEpisodes(
     recoveryMs: plan.options.recoveryMs,
     play: (nemeses, untilUs) => Promise.all(play(nemeses, untilUs)),
     isInOrder: (sinceUs) => !hasLeader || poller.hasLeaderSince(sinceUs),
+    untilCaughtUp: () => untilCaughtUp(testbed),
     addOperation: () => faultLoad?.add(1),
     mayGoOn: (played) => {
       environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults));
       if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
+      if (plan.options.awaitsCatchUp && run.liveness.catchUp?.underLoad?.anomalies.length) return false;
       return !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits(played);
     },
   });

@@ -1,8 +1,8 @@
 import { hasOwnPlaces } from '../../checkers/crashes.js';
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { AFTER_CRASH } from '../../checkers/liveness/health.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/lag-under-load.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Trigger } from '../../core/contracts/triggers.js';

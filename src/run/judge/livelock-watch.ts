@@ -1,6 +1,7 @@
-import { CATCH_UP, LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
+import { CATCH_UP } from '../../checkers/liveness/catch-up.js';
 import { LIVELOCK } from '../../checkers/liveness/checks.js';
 import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/lag-under-load.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import { type Anomaly, allMarked, type CheckResult, markedIn } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';

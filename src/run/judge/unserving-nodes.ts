@@ -1,6 +1,6 @@
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/lag-under-load.js';
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import type { ServerLog } from '../../core/contracts/server-logs.js';

@@ -13,6 +13,7 @@ export const FRESH_DEFAULTS = [
   'watchesElections',
   'pinsHost',
   'linuxTcp',
+  'awaitsCatchUp',
 ] as const;
 
 /** All options that the repeat of an older run may have to turn off. */

@@ -1,14 +1,16 @@
+import { areGuests } from '../../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../../core/contracts/system.js';
 import { runsServers } from '../../../core/contracts/traits.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { Random } from '../../../core/kernel/random.js';
+import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignPlan, LoadOption } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { type Chosen, longEnough } from '../../calibration/calibrate.js';
 import { paceOf } from '../../calibration/pace.js';
-import { STEADY, steadyFaults } from '../../drawing/schedules/steady-faults.js';
+import { steadyFaults } from '../../drawing/schedules/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
@@ -61,9 +63,12 @@ export function simulatedSteps(
   return wasPlanned && faults.nemeses.length > 0 ? [{ ...step, options: longEnough(step.options, catalogue) }] : [];
 }
 
+/** How many of the lasting faults get a run where runs are costly. Elsewhere all do. */
+const STEADY_RUNS = { real: 1, quickGuests: 3 } as const;
+
 /**
- * Plans the run in which the leader stays cut off long enough for the check `steady-service` to judge the outage. On
- * servers, this run has the machine to itself, because a stall of the machine ends the period that the check can judge.
+ * Plans the runs in which a fault lasts long enough for the check `steady-service` to judge an outage. On servers, such a
+ * run has the machine to itself, because a stall of the machine ends the period that the check can judge.
  */
 export function steadySteps(
   options: CertifyOptions,
@@ -75,21 +80,25 @@ export function steadySteps(
   const traits = traitsOf(backend, catalogue);
   const isReal = !traits.virtualTime;
   const [workload] = offeredWorkloads(system, catalogue, place.chosen);
-  const faults = steadyFaults({ ...place, isReal, nodes: options.nodes ?? system.defaultNodes });
-  const partition = catalogue.nemeses.get('partition');
-  if (!workload || workload.leaderless || !faults || !partition || originOf(partition) !== 'assay') return [];
+  if (!workload || workload.leaderless) return [];
   if (isReal && (!runsServers(traits) || sharesWithSimulator(options, place))) return [];
-  const run = { workload: workload.name, label: STEADY, repetition: 0, isAtHighestRate: false, hasNoSuccessor: false };
-  const step = stepFor(options, system, backend, { ...run, ...faults(options.operationTimeoutMs) }, STEADY);
-  if (earlier && !earlier.runs.some(({ title }) => title === step.title)) return [];
-  if (!isReal) return [{ ...step, options: longEnough(step.options, catalogue) }];
-  const chosen = chosenIn(options, catalogue);
-  const paced = {
-    ...run,
-    faults: (each: Calibration) => faults(chosen.operationTimeoutMs ?? paceOf(each).operationTimeoutMs),
-  };
-  const optionsFor = (calibration: Calibration) => pacedRun(paced, step.options, calibration, { chosen, catalogue });
-  return [{ ...step, options: optionsFor({}), alone: true, paced: { label: STEADY, optionsFor } }];
+  const kinds = FAULT_KINDS.filter((kind) => place.abilities[kind].able);
+  const faults = steadyFaults({ ...place, kinds, isReal, nodes: options.nodes ?? system.defaultNodes });
+  const isCostly = areGuests(system, traits) && options.profile === 'quick';
+  const most = isReal ? STEADY_RUNS.real : isCostly ? STEADY_RUNS.quickGuests : faults.length;
+  return faults.slice(0, most).flatMap(({ label, run: faultsFor }): CampaignStep[] => {
+    const run = { workload: workload.name, label, repetition: 0, isAtHighestRate: false, hasNoSuccessor: false };
+    const step = stepFor(options, system, backend, { ...run, ...faultsFor(options.operationTimeoutMs) }, label);
+    if (earlier && !earlier.runs.some(({ title }) => title === step.title)) return [];
+    if (!isReal) return [{ ...step, options: longEnough(step.options, catalogue) }];
+    const chosen = chosenIn(options, catalogue);
+    const paced = {
+      ...run,
+      faults: (each: Calibration) => faultsFor(chosen.operationTimeoutMs ?? paceOf(each).operationTimeoutMs),
+    };
+    const optionsFor = (calibration: Calibration) => pacedRun(paced, step.options, calibration, { chosen, catalogue });
+    return [{ ...step, options: optionsFor({}), alone: true, paced: { label, optionsFor } }];
+  });
 }
 
 /**

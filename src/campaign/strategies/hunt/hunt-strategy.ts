@@ -11,6 +11,7 @@ import type { Hunt, HuntedCluster } from './clusters/hunted-cluster.js';
 import { nextContinuation } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { Lessons } from './lessons.js';
+import { steadyRun } from './steady-runs.js';
 
 /**
  * The hunt gives up if the cluster fails to start in this many runs from the beginning, because later runs would fail
@@ -71,8 +72,14 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
   async function request(number: number): Promise<RunRequest> {
     const seed = hash32(`run ${number}`, options.seed);
     const avoiding = (run: RunOptions) => lessons.avoiding(number, seed, run);
+    const steady = async () => {
+      const run = await steadyRun(await drawer.possible(), number, seed);
+      return run && avoiding(run);
+    };
     const draw = async () =>
-      (await classics.draw(number, seed, avoiding)) ?? lessons.choose(number, seed, placeInTable(number, options.seed));
+      (await classics.draw(number, seed, avoiding)) ??
+      (await steady()) ??
+      lessons.choose(number, seed, placeInTable(number, options.seed));
     const asked = await cluster.request({
       number,
       seed,

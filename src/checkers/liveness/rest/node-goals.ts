@@ -51,7 +51,7 @@ export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
       return catchUp.isWaiting() ? { kind: 'statuses', pauseUs: POLL_US / 4, nudges: polls % 4 === 0 } : undefined;
     },
     lack() {
-      const said = catchUp.conclude().anomalies[0]?.title;
+      const said = catchUp.conclude().anomalies.find((each) => !catchUp.foundUnderLoad().includes(each))?.title;
       return said === undefined
         ? undefined
         : { rule: 'left-behind', said, weight: updates > 0 ? 'invalid' : 'warning' };

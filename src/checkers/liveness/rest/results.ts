@@ -1,7 +1,8 @@
 import { type Anomaly, type CheckResult, markedIn, notJudged } from '../../../core/contracts/checker.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
 import { AVAILABILITY } from '../availability.js';
-import { CATCH_UP, LEFT_BEHIND } from '../catch-up.js';
+import { CATCH_UP } from '../catch-up.js';
+import { LEFT_BEHIND } from '../lag-under-load.js';
 import type { LastPhase } from './last-phase.js';
 import { TRIES } from './lone-requests.js';
 import { NEVER_SUCCEEDED, STUCK } from './service-goals.js';

@@ -9,6 +9,7 @@ import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { briefly, drawNemesis } from '../../../drawing/schedules/notation.js';
 import { type Sequences, sequencesFor } from '../../../drawing/schedules/sequences.js';
 import { MEASURED_FAULTS } from '../../../observers/timing.js';
+import { steadyFaultsFor } from '../steady-runs.js';
 import { sparseRun } from './sparse-run.js';
 
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first
@@ -67,7 +68,9 @@ async function laterEpisodes(
     { classic: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },
     { classic: ofAll(KILL_OF_ALL), nemeses: await auditWith('kill', run, possible) },
     { classic: PAUSED_LEADER.name, nemeses: steps.map(({ name, options }) => ({ name, options })) },
-    // The last, because a cluster that refuses the reads ends its run.
+    // After the classics, because a cluster that refuses the reads ends its run.
     { nemeses: await changeOfLeader('reads', run, possible) },
+    // A server's hunt may make too few runs to give one to `steady-service`.
+    { nemeses: steadyFaultsFor(possible, run)[0]?.episode(run.operationTimeoutMs) ?? [] },
   ];
 }

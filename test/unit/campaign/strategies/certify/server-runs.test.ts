@@ -81,9 +81,9 @@ describe('the runs of a certification on servers', () => {
 
   it('leave the other workloads and most restarts to the simulator, if it takes part', async () => {
     const { titles } = await plan({ backends: ['sim', 'real'] });
-    expect(titles.slice(-3)).toEqual([
+    expect(titles.filter((title) => title.includes(' stays '))).toHaveLength(7);
+    expect(titles.filter((title) => !/ stays .*\(sim\)/.test(title)).slice(-2)).toEqual([
       'register × every fault meets every other (sim)',
-      'register × the leader stays cut off (sim)',
       'register × faults pile up on the leader (real)',
     ]);
   });

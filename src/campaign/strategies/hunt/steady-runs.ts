@@ -1,0 +1,34 @@
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { longEnough } from '../../calibration/calibrate.js';
+import type { PossibleRuns } from '../../drawing/possible-runs.js';
+import { type SteadyFault, steadyFaults } from '../../drawing/schedules/steady-faults.js';
+
+/** One run in this many has a lasting fault. The first comes just after the classics. */
+const EVERY = 15;
+
+/** Operations a second. Few are enough to show an outage, and they make the long run cheap. */
+const RATE = 10;
+
+/** The lasting faults that a hunt can add to this run. A user who chooses the nemeses gets none. */
+export function steadyFaultsFor({ target, kinds }: PossibleRuns, run: RunOptions): SteadyFault[] {
+  const { system, traits, quarry, catalogue } = target;
+  if (!traits.virtualTime || quarry.nemeses || target.hasNoLeader(run)) return [];
+  const systemOptions = target.chosenOptions();
+  return steadyFaults({ system, systemOptions, catalogue, kinds, nodes: run.nodes, isReal: false });
+}
+
+/**
+ * A run in which `steady-service` can judge an outage. The lasting faults take turns.
+ *
+ * @returns undefined if the run with this number is another
+ */
+export async function steadyRun(possible: PossibleRuns, number: number, seed: number): Promise<RunOptions | undefined> {
+  if (number % EVERY !== 0) return undefined;
+  const { target } = possible;
+  const plain = { ...target.plain(seed), rate: RATE, recoveryMs: target.scale.recoveryMs };
+  const faults = steadyFaultsFor(possible, plain);
+  const due = faults[(number / EVERY - 1) % faults.length];
+  const run =
+    due && (await possible.tolerable(longEnough({ ...plain, ...due.run(plain.operationTimeoutMs) }, target.catalogue)));
+  return run?.nemeses.length ? run : undefined;
+}

@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { Health } from '../../../../src/checkers/liveness/health.js';
+import { LagUnderLoad } from '../../../../src/checkers/liveness/lag-under-load.js';
+import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
+import { phase } from '../events.js';
+import { fault, status } from '../replicas/reports.js';
+
+interface Case {
+  readonly follower?: (second: number) => Partial<NodeStatus>;
+  readonly leader?: (second: number) => Partial<NodeStatus>;
+  readonly more?: readonly RunEvent[];
+}
+
+/** The nodes that are left behind in a minute with a limit of 30 s. By default, n3 stays at index 1. */
+function leftBehind({ follower, leader, more = [] }: Case): string[] {
+  const polls = Array.from({ length: 60 }, (_, second) => [
+    ...['n1', 'n2'].map((node) =>
+      status(second, node, { leader: 'n1', commitIndex: 100 * second, ...leader?.(second) }),
+    ),
+    status(second, 'n3', { commitIndex: 1, ...follower?.(second) }),
+  ]);
+  const health = new Health();
+  const rule = new LagUnderLoad(health, 30e6, () => false);
+  for (const event of [phase(0, 'load'), ...polls.flat(), ...more].sort((left, right) => left.timeUs - right.timeUs))
+    for (const each of [health, rule]) each.observe(event);
+  return rule.anomalies.flatMap(({ nodes = [] }) => nodes);
+}
+
+const paused = (from: number, until: number) => fault(from, until, { kind: 'pause', nodes: ['n3'] });
+const WRITE: RunEvent = { kind: 'ok', timeUs: 0, process: 0, f: 'write' };
+
+it.each<[string, Case]>([
+  ['without any fault', {}],
+  ['between two faults', { more: [...paused(1, 5), ...paused(50, 51)] }],
+  ['although its log grows', { follower: (second) => ({ lastIndex: 100 * second }) }],
+  ['although it catches up later', { follower: (second) => (second > 40 ? { commitIndex: 100 * second } : {}) }],
+])('a node that stands still under load is left behind %s', (_, given) => {
+  expect(leftBehind(given)).toEqual(['n3']);
+});
+
+it.each<[string, Case]>([
+  ['it advances slowly', { follower: (second) => ({ commitIndex: Math.floor(second / 25) }) }],
+  ['it fetches the entries that it lacks', { follower: (second) => ({ lastIndex: second }) }],
+  ['the others commit nothing', { leader: () => ({ commitIndex: 2 }) }],
+  ['the leader keeps changing', { leader: (second) => ({ term: Math.floor(second / 20) }) }],
+  ['its peers may back off for as long as the fault lasted', { more: paused(1, 20) }],
+  ['TCP waits', { more: [{ kind: 'note', timeUs: 0, text: '', tcpWaitsUntilUs: 35e6 }] }],
+  ['its snapshot is large', { leader: (second) => ({ commitIndex: 2000 + second }), more: Array(2000).fill(WRITE) }],
+  ['a fault had begun, and is recorded late', { more: [{ ...paused(2, 70)[0], timeUs: 55e6 }] }],
+])('a node is not left behind if %s', (_, given) => {
+  expect(leftBehind(given)).toEqual([]);
+});
