@@ -23,6 +23,8 @@ interface Moments extends NodeObservers, Pick<ClusterResults, 'onCrash' | 'onSdk
   onEvent(event: RunEvent): void;
   afterStart(cluster: Cluster): Promise<void>;
   onPhase(phase: Phase): void;
+  /** Awaited before the wait for a first leader. */
+  beforeLeader(): Promise<void>;
   /** Awaited before the first client is created. */
   beforeClients(): Promise<void>;
   onStatus(status: NodeStatus): void;

@@ -1,4 +1,5 @@
 import type { Cluster } from '../backends/cluster.js';
+import { isInProgram } from '../core/contracts/adapter/program-answers.js';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
@@ -16,6 +17,8 @@ import type { RunContext } from './run-context.js';
 
 /** Longest wait for a first leader; after it, load and faults start without one. */
 const LEADER_TIMEOUT_MS = 10_000;
+
+const START_TIMEOUT_MS = 30_000;
 
 /** What a run asks of its phases, whether it has clients or test commands. */
 export interface Phases {
@@ -121,10 +124,14 @@ export class Testbed {
 
   async untilLeader(): Promise<void> {
     const { run, clock, leader } = this;
+    for (const hook of run.hooks.named('beforeLeader')) await hook();
     if (!reportsLeader(run.plan)) return;
-    const deadlineUs = clock.nowUs() + usFromMs(LEADER_TIMEOUT_MS);
+    // The start could not wait for a leader that only a client program reports.
+    const { startTimeoutMs = START_TIMEOUT_MS } = run.plan.options;
+    const limitMs = LEADER_TIMEOUT_MS + (isInProgram(run.plan.system, 'status') ? startTimeoutMs : 0);
+    const deadlineUs = clock.nowUs() + usFromMs(limitMs);
     while (leader() === undefined && clock.nowUs() < deadlineUs) await sleep(clock, usFromMs(50));
-    if (leader() === undefined) run.note(`no node led within ${LEADER_TIMEOUT_MS / 1000} s of the start`);
+    if (leader() === undefined) run.note(`no node led within ${limitMs / 1000} s of the start`);
   }
 
   enterLoad(): void {

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { TRANSFERS, writeAdministered } from '../support/administered-system.js';
 import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
@@ -14,9 +15,10 @@ describe('assay new client', async () => {
     ['python', 'python3'],
     ['go', 'go'],
     ['java', 'javac'],
+    ['rust', 'cargo'],
   ] as const) {
     inTurn(it.skipIf(lacking || lacksTool(tool)))(
-      `writes a client in ${language} that passes the doctor with the server of \`assay new system\``,
+      `writes a client in ${language} that passes the doctor with the server of \`assay new system\`, and can move a leader`,
       async () => {
         const folder = temporaryFolder();
         const system = await quickAssay(folder, ['new', 'system', 'mine']);
@@ -37,6 +39,12 @@ describe('assay new client', async () => {
         // In a new process, the client is the first Linux program. The server's cached bytecode must survive that.
         const doctor = await assay(folder, ['doctor', 'mine']);
         expect(doctor.stdout + doctor.stderr).toMatch(/client: the program is ready.*ok +cas:.*The adapter works/s);
+
+        writeAdministered(folder, field);
+        const run = await quickAssay(folder, ['run', ...TRANSFERS, '--seed', '1', '--json']);
+        const { verdict, narrative, counts } = JSON.parse(run.stdout);
+        expect(verdict, narrative.join(' ')).toBe('valid');
+        expect(counts.leaderChanges).toBeGreaterThan(0);
       },
     );
   }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
+import { TRANSFERS, writeAdministered } from '../support/administered-system.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksTool } from '../support/native.js';
 import { IS_NIGHTLY, sized } from '../support/nightly.js';
@@ -61,5 +62,10 @@ describe.skipIf(await lacksDocker())('assay new system', () => {
     const { verdict, narrative, checks } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
     expect(verdict, narrative.join(' ')).toBe('valid');
     expect(checks.map(({ checker }) => checker)).toContain('client-program');
+
+    writeAdministered(folder, field);
+    const moved = await repeatIfUnlucky((seed) => runInDocker(seed, [...TRANSFERS, '--backend', 'docker'], folder));
+    expect(moved.verdict, moved.narrative.join(' ')).toBe('valid');
+    expect(moved.counts.leaderChanges).toBeGreaterThan(0);
   });
 });

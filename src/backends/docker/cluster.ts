@@ -1,8 +1,9 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
+import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { forNode, namesNoLeader } from '../../core/contracts/system.js';
+import { forNode } from '../../core/contracts/system.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { mergeCausally } from '../../core/history/causal-merge.js';
@@ -50,7 +51,7 @@ import type { NodeOptionsPorts } from './faults/node-options.js';
 import { Sidecars } from './faults/sidecars.js';
 import { TRACE_FILE } from './node-spec.js';
 import { DockerPrograms } from './programs.js';
-import { agreedLeader, describeAnswers } from './readiness.js';
+import { agreedLeader, describeAnswers, startsWithLeader } from './readiness.js';
 import { serverOf } from './server.js';
 import { setUpCluster } from './set-up.js';
 import { ClockOffset, readTrace } from './trace.js';
@@ -252,8 +253,8 @@ export class DockerCluster implements Cluster {
       onProgress(`setting up ${system.name}`);
       await this.setUp();
     }
-    onProgress(namesNoLeader(system) ? 'waiting for all nodes' : 'waiting for a leader');
-    await this.untilReady((statuses) => namesNoLeader(system) || agreedLeader(statuses) !== undefined);
+    onProgress(startsWithLeader(system) ? 'waiting for a leader' : 'waiting for all nodes');
+    await this.untilReady((statuses) => !startsWithLeader(system) || agreedLeader(statuses) !== undefined);
     const { peerPorts } = serverOf(system);
     await Promise.all([...containers.values()].map((node) => node.examineLibraries(peerPorts)));
     for (const node of this.nodes) this.serving.add(node);
@@ -586,12 +587,13 @@ export class DockerCluster implements Cluster {
 
   private async statusWithin(limitMs: number, requests: Requests, node: NodeId): Promise<NodeStatus> {
     const { system } = this.options;
-    const status = system.lacksStatus
+    const isByPort = !canAskStatus(system, this.address);
+    const status = isByPort
       ? { up: await this.listens(node) }
       : await within(this.clock, usFromMs(limitMs), system.status(requests, node, this.nodes, this.address), () => ({
           up: false,
         }));
-    if (status.up) this.restartsOf(node).cameUp(!system.lacksStatus || this.haveListened.has(node));
+    if (status.up) this.restartsOf(node).cameUp(!isByPort || this.haveListened.has(node));
     return status;
   }
 

@@ -1,3 +1,5 @@
+import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
+import { namesNoLeader, type System } from '../../core/contracts/system.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
@@ -31,4 +33,9 @@ function describeAnswer({ up, role, leader, term }: NodeStatus): string {
     ...(term === undefined ? [] : [`term ${term}`]),
   ];
   return facts.join(', ');
+}
+
+/** Whether the start of a cluster includes its first election. A client program can tell of that only after the start. */
+export function startsWithLeader(system: System): boolean {
+  return !namesNoLeader(system) && !isInProgram(system, 'status');
 }

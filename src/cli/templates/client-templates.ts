@@ -39,10 +39,17 @@ const TEMPLATES = {
       ];
     },
   },
+  rust: {
+    files: ['src/main.rs', 'Cargo.toml'],
+    build: 'cargo build --release --target-dir target',
+    fields: (name) => [`program: ${inFolder(name, 'target/release/client')}`],
+  },
 } as const satisfies Record<string, Template>;
 
 type Language = keyof typeof TEMPLATES;
 export const CLIENT_LANGUAGES = Object.keys(TEMPLATES) as Language[];
+
+const ANSWERS = "    // answers: ['status', 'changeMembership', 'transferLeadership'],";
 
 /** What the templates have in the place of the client's name. */
 const PLACEHOLDER = 'first-client';
@@ -58,6 +65,6 @@ export function firstClient(name: string, language: Language): { files: NewFile[
       executable: !build,
     })),
     ...(build && { build: `(cd ${name} && ${build})` }),
-    field: ['  client: {', ...fields(name).map((line) => `    ${line},`), '  },'].join('\n'),
+    field: ['  client: {', ...fields(name).map((line) => `    ${line},`), ANSWERS, '  },'].join('\n'),
   };
 }

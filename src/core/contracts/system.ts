@@ -207,6 +207,10 @@ export type WrittenCommand =
 /** The companion that runs a {@link ProgramOfClient}. */
 export const CLIENT_MACHINE = 'assay-client';
 
+/** The functions of an adapter that a client program can take over. */
+export const PROGRAM_ANSWERS = ['status', 'changeMembership', 'transferLeadership'] as const;
+export type ProgramAnswer = (typeof PROGRAM_ANSWERS)[number];
+
 /** A client in any language: a program that reads operations as lines of JSON, and prints their outcomes. */
 export interface ProgramOfClient<Options> {
   /** A Linux executable or a script. Without an `image` that has it, Docker copies this one file. */
@@ -217,6 +221,8 @@ export interface ProgramOfClient<Options> {
   readonly command?: ByOptions<{ nodes: readonly NodeId[]; options: Options }, WrittenCommand>;
   /** The name of the port in the node's `ports` that the program connects to. Default: `clientPort`. */
   readonly port?: string;
+  /** What the program answers beside operations, in place of the adapter's functions of these names. Default: nothing. */
+  readonly answers?: readonly ProgramAnswer[];
 }
 
 /** A companion as an adapter writes it. */

@@ -1,3 +1,4 @@
+import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { Random } from '../../core/kernel/random.js';
@@ -31,14 +32,9 @@ const known = new WeakMap<object, Promise<FirstUse>>();
 export async function opensConnections(system: System, options: unknown): Promise<boolean> {
   if (system.lacksClient && system.lacksStatus && !system.setUp && !system.afterStart) return false;
   const { image, guest, runsInContainer } = nodeTraitsOf(system);
-  const { status, transferLeadership, changeMembership, slowApply, stateDigest } = system;
-  const askers = [
-    system.lacksStatus ? undefined : status,
-    transferLeadership,
-    changeMembership,
-    slowApply,
-    stateDigest,
-  ];
+  const askers = (['status', 'transferLeadership', 'changeMembership', 'slowApply', 'stateDigest'] as const)
+    .filter((name) => !isInProgram(system, name) && !(name === 'status' && system.lacksStatus))
+    .map((name) => system[name]);
   const takesAddress = askers.some((each) => (each?.length ?? 0) > 3);
   // A function with a rest parameter has the length 0.
   const othersMay =

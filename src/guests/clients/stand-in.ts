@@ -1,5 +1,6 @@
 import type { AdapterFile } from '../../backends/cluster.js';
-import { withFunctions } from '../../core/contracts/adapter/share-prepared.js';
+import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
+import { ADAPTER_FUNCTIONS, withFunctions } from '../../core/contracts/adapter/share-prepared.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -31,7 +32,7 @@ export async function standInFor(system: System, options: unknown, file: Adapter
 /** A proxy for the system. Its functions forward each call to the process that runs the cluster's clients. */
 function remote(system: System, adapter: Adapter): System {
   const processOf = (address: AddressOf) => ClientsProcess.of(address, adapter);
-  return withFunctions(system, {
+  const proxy = withFunctions(system, {
     client: system.programOfClient ? system.client : (context) => processOf(context.address).client(context),
     status(requests, node, nodes, address) {
       const clients = processOf(address);
@@ -56,4 +57,6 @@ function remote(system: System, adapter: Adapter): System {
       return clients.call('stateDigest', clients.via(requests), node, index);
     },
   });
+  const kept = ADAPTER_FUNCTIONS.filter((name) => isInProgram(system, name)).map((name) => [name, system[name]]);
+  return { ...proxy, ...Object.fromEntries(kept) };
 }

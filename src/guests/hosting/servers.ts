@@ -4,6 +4,7 @@ import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
 import { PORTLESS_US } from '../../backends/ties/restarts.js';
 import { within } from '../../backends/within.js';
+import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
 import type { Ties } from '../../core/contracts/companions.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';
@@ -78,7 +79,7 @@ export abstract class Servers implements GuestRole {
 
   status(id: NodeId): Promise<NodeStatus> {
     const { options, address } = this.context;
-    if (options.system.lacksStatus) return Promise.resolve({ up: this.accepts(id) });
+    if (!canAskStatus(options.system, address)) return Promise.resolve({ up: this.accepts(id) });
     return this.inTime(options.system.status(this.requests, id, options.nodes, address));
   }
 

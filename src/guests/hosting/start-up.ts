@@ -1,7 +1,6 @@
 import type { AfterStarts } from '../../backends/after-starts.js';
-import { agreedLeader, describeAnswers } from '../../backends/docker/readiness.js';
+import { agreedLeader, describeAnswers, startsWithLeader } from '../../backends/docker/readiness.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { namesNoLeader } from '../../core/contracts/system.js';
 import type { SetUpContext } from '../../core/contracts/system-groups.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
@@ -43,7 +42,7 @@ export class StartUp {
   /** Waits until all nodes are up and agree on a leader. */
   untilLed(): Promise<void> {
     const { options, status } = this.parts;
-    return this.until(status, (statuses) => namesNoLeader(options.system) || agreedLeader(statuses) !== undefined);
+    return this.until(status, (statuses) => !startsWithLeader(options.system) || agreedLeader(statuses) !== undefined);
   }
 
   private async untilUp(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../core/history/events.js';
+import type { Outcome, Value } from '../../core/history/events.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock, TimerHandle } from '../../core/ports/clock.js';
@@ -19,7 +19,11 @@ const HUNG_MS = 3000;
 /** An outcome, with the node as the program has named it. `isLost`: the outcome is unknown because of a failure. */
 export type Done = (outcome: Outcome, more: { readonly node?: string | undefined; readonly isLost?: true }) => void;
 
+/** What is wrong with the value of a successful answer. It continues "which …". */
+type WhyUnfit = (value: Value | undefined) => string | undefined;
+
 interface Waiting {
+  readonly whyUnfit: WhyUnfit | undefined;
   readonly request: Request;
   readonly sentUs: Micros;
   /** Undefined once Assay has given the operation up. */
@@ -74,12 +78,12 @@ export class ClientProcess {
     });
   }
 
-  ask(question: Omit<Request, 'id'>, done: Done): void {
+  ask(question: Omit<Request, 'id'>, done: Done, whyUnfit?: WhyUnfit): void {
     const { clock, lines } = this.context;
     const request = { ...question, id: ++this.lastId };
     const limitMs = request.timeoutMs + Math.min(request.timeoutMs / 2, MOST_GRACE_MS);
     const timer = clock.setTimer(Math.ceil(usFromMs(limitMs)), () => this.giveUp(waiting));
-    const waiting: Waiting = { request, sentUs: clock.nowUs(), done, timer };
+    const waiting: Waiting = { request, sentUs: clock.nowUs(), done, timer, whyUnfit };
     this.waiting.set(request.id, waiting);
     this.program.write(lines.request(request));
   }
@@ -113,11 +117,13 @@ export class ClientProcess {
 
   private take({ id, outcome, node }: Extract<Said, { kind: 'answer' }>, line: string): void {
     const waiting = this.waiting.get(id);
+    const unfit = outcome.type === 'ok' ? waiting?.whyUnfit?.(outcome.value) : undefined;
     if (!(Number.isInteger(id) && id >= 1 && id <= this.lastId)) this.refuse(line, 'has the `id` of no request');
     else if (!waiting) this.takeSecond(id, outcome, line);
     // A library for JSON may leave out 0 and null. Such a read would look like one of a missing key.
     else if (outcome.type === 'ok' && waiting.request.f === 'read' && outcome.value === undefined)
       this.refuse(line, 'has no `value`, although it answers a read. A missing key has null');
+    else if (unfit) this.refuse(line, unfit);
     else this.complete(waiting, outcome, node);
   }
 

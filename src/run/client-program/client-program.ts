@@ -1,5 +1,6 @@
 import type { Cluster } from '../../backends/cluster.js';
 import { type SavedRun, saveLog } from '../../backends/saved-log.js';
+import { setOperator } from '../../core/contracts/adapter/program-answers.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type Answer, CLIENT_MACHINE, type Client, type ClientContext, forNode } from '../../core/contracts/system.js';
@@ -15,6 +16,7 @@ import type { RunPlan } from '../plan/plan-run.js';
 import { ClientProcess } from './client-process.js';
 import { type ClientFailure, ClientFailures, describeFailure, WAYS_OUT } from './failures.js';
 import { Lines } from './lines.js';
+import { ProgramOperator } from './operator.js';
 
 const START_TIMEOUT_MS = 30_000;
 
@@ -48,11 +50,13 @@ export class ClientProgram {
   /** @throws AssayError `plugin` if the nodes lack the port that the adapter names */
   constructor(
     private readonly plan: Pick<RunPlan, 'system' | 'options'>,
-    private readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'programs'>,
+    private readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'programs' | 'address'>,
     private readonly onFailure: (failure: ClientFailure) => void,
   ) {
     this.failures = new ClientFailures(plan.options.concurrency);
     this.addresses = new Map(cluster.nodes.map((node) => [node, addressOf(plan.system, node)]));
+    if (plan.system.programOfClient?.answers)
+      setOperator(cluster.address, new ProgramOperator(this.addresses, () => this.process));
   }
 
   /**

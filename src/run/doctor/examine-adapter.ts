@@ -2,6 +2,7 @@ import type { Cluster } from '../../backends/cluster.js';
 import { agreedLeader, describeAnswers } from '../../backends/docker/readiness.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { unreadFields } from '../../core/contracts/adapter/complete-system.js';
+import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type System, untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsCommands } from '../../core/contracts/test-commands.js';
@@ -215,9 +216,12 @@ function trialsOf({ hasRegisters, plan }: Patient, traitors: Ability): Trial[] {
   const operations: Trial[] = hasRegisters
     ? [['write', tryUpdate], ['read', tryRead], ...cas]
     : [['update', tryUpdate]];
-  return [
+  const starts: Trial[] = [
     ['start', tryStart],
     ['client', tryProgram],
+  ];
+  return [
+    ...(isInProgram(plan.system, 'status') ? starts.toReversed() : starts),
     ...operations,
     ['close', tryClose],
     ['refusal', tryRefusal],

@@ -5,14 +5,15 @@ import type { RunContext } from '../run-context.js';
 /** Runs the program of an adapter's `client: { program }` for as long as the cluster, and judges it. */
 export function addClientProgram(run: RunContext): void {
   const { plan, hooks, commands, folder, note, keepWriteError } = run;
-  if (!plan.system.programOfClient || commands) return;
+  const isOperator = Boolean(plan.system.programOfClient?.answers?.length);
+  if (!plan.system.programOfClient || (commands && !isOperator)) return;
   const afterStart = async (cluster: Cluster): Promise<void> => {
     const { ClientProgram } = await import('../client-program/client-program.js');
     const program = new ClientProgram(plan, cluster, ({ kind, what }) => {
       if (kind !== 'late') note(`the client program ${what}, and is started again`);
     });
     hooks.add({
-      beforeClients: () => program.start(),
+      [isOperator ? 'beforeLeader' : 'beforeClients']: () => program.start(),
       clientContext: () => ({ inProgram: program.client }),
       whyNoQuiescence: () => (program.isMostlyBroken ? 'the client program did not work' : undefined),
       beforeRemoval: () => program.stop(),

@@ -4,6 +4,7 @@ import { CLIENT_MACHINE, type ClientContext, type System } from '../system.js';
 import { checkFields, isAbsent, Place, type Written } from './check-fields.js';
 import { type CommandOf, completeCommand, usualCommand } from './complete-node.js';
 import { CLIENT_PROGRAM_FIELDS } from './fields.js';
+import { completeAnswers } from './program-answers.js';
 
 /** Keeps what was written on the `client` that is made of it, so that an adapter which takes that function gets both. */
 const WRITTEN = Symbol.for('assay: client program');
@@ -22,7 +23,7 @@ export function completeClient(system: Record<string, unknown>, place: Place): v
     const stranger = Object.keys(client).find((name) => !Object.hasOwn(CLIENT_PROGRAM_FIELDS, name));
     if (stranger) {
       const wayOut =
-        'The fields of `client` are program, image, command and port. `env` and `files` belong in `command`.';
+        'The fields of `client` are program, image, command, port and answers. `env` and `files` belong in `command`.';
       throw place.error(`has an unknown field \`client.${stranger}\``, wayOut);
     }
     if (isAbsent(client.program) && isAbsent(client.image))
@@ -32,8 +33,10 @@ export function completeClient(system: Record<string, unknown>, place: Place): v
       );
     system.client = Object.assign((context: ClientContext<unknown>) => clientOf(context), { [WRITTEN]: client });
   }
-  const written: unknown = Object(system.client)[WRITTEN];
-  if (written) system.programOfClient = written;
+  const written: System['programOfClient'] = Object(system.client)[WRITTEN];
+  const listed = written?.answers ?? [];
+  const answers = completeAnswers(system, listed, isObject(client));
+  if (written) system.programOfClient = answers.length === listed.length ? written : { ...written, answers };
   else delete system.programOfClient;
 }
 

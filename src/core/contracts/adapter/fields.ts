@@ -13,6 +13,7 @@ import type {
   ProgramOfClient,
   System,
 } from '../system.js';
+import { PROGRAM_ANSWERS } from '../system.js';
 import type { Administration, Limits, Observation, Promises } from '../system-groups.js';
 import type { TestCommands } from '../test-commands.js';
 
@@ -308,6 +309,7 @@ export const CLIENT_PROGRAM_FIELDS = {
   image: SERVER.image,
   command: SERVER.command,
   port: { ...TEXT, is: 'the name of a port in `node.ports`' },
+  answers: { schema: z.array(z.enum(PROGRAM_ANSWERS)), is: `a list with some of ${PROGRAM_ANSWERS.join(', ')}` },
 } satisfies Record<keyof ProgramOfClient<never>, Field>;
 
 export const NODE_FIELDS: Readonly<Record<System['node']['kind'], Fields>> = {

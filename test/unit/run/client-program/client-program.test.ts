@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventQueue } from '../../../../src/backends/network/event-queue.js';
 import { companionsOf } from '../../../../src/core/contracts/adapter/companions.js';
+import { canAskStatus } from '../../../../src/core/contracts/adapter/program-answers.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { Answer, ClientContext } from '../../../../src/core/contracts/system.js';
 import type { Operation } from '../../../../src/core/history/events.js';
@@ -25,12 +26,13 @@ class Stage {
   readonly starts: ProgramStart[] = [];
   readonly input: string[] = [];
   readonly program: ClientProgram;
+  readonly address = () => ({ host: '', port: 0 });
   kills = 0;
   private nowUs = 0;
   private clients = 0;
   private readonly queue = new EventQueue();
 
-  constructor() {
+  constructor(own = system) {
     const cleared = new Set<unknown>();
     const clock: Clock = {
       nowUs: () => this.nowUs,
@@ -46,12 +48,12 @@ class Stage {
       this.starts.push(given);
       return { write: (bytes) => this.input.push(Buffer.from(bytes).toString()), kill: () => this.kills++ };
     };
-    const cluster = { clock, nodes, programs: { start } as Programs };
-    this.program = new ClientProgram({ system, options: runOptions({ system: 'mine' }) }, cluster, () => {});
+    const cluster = { clock, nodes, programs: { start } as Programs, address: this.address };
+    this.program = new ClientProgram({ system: own, options: runOptions({ system: 'mine' }) }, cluster, () => {});
   }
 
-  static async ready(): Promise<Stage> {
-    const stage = new Stage();
+  static async ready(own = system): Promise<Stage> {
+    const stage = new Stage(own);
     const started = stage.program.start();
     stage.print('{"type":"ready"}\n');
     await Promise.all([started, stage.pass(10)]);
@@ -270,3 +272,52 @@ function verdictsBeside(stage: Stage, ...checkers: string[]): string[] {
   });
   return applyReasons([...checks, stage.program.conclude()] as CheckResult[], {}).map(({ verdict }) => verdict);
 }
+
+describe('a client program with `answers`', () => {
+  const client = { program: 'java', port: 'zookeeper', answers: ['status', 'changeMembership'] } as const;
+  const asking = defineSystem({ ...zookeeper, name: 'mine', client });
+  const statusOn = ({ address }: Stage) => asking.status({} as never, 'n1', nodes, address);
+
+  it('gets one status at a time for each client, and a new client after a failure', async () => {
+    const stage = await Stage.ready(asking);
+    const statuses = Promise.all([statusOn(stage), statusOn(stage)]);
+    stage.print('{"id":1,"type":"ok","value":{"role":"Follower","leader":"n2:7000","term":null,"version":""}}\n');
+    stage.print('{"id":2,"type":"unknown"}\n');
+    expect(await statuses).toEqual([{ up: true, role: 'follower', leader: 'n2' }, { up: false }]);
+    void statusOn(stage);
+    expect(stage.input.map((line) => JSON.parse(line))).toMatchObject([
+      { client: 'operator1', f: 'status', key: 'n1', nodes: [expect.stringMatching(/^n1:/)] },
+      { client: 'operator2' },
+      { close: 'operator2' },
+      { client: 'operator1' },
+    ]);
+  });
+
+  it('gets the blame for a malformed status, and is not asked while it restarts', async () => {
+    const stage = await Stage.ready(asking);
+    expect(canAskStatus(asking, stage.address)).toBe(true);
+    void statusOn(stage);
+    stage.print('{"id":1,"type":"ok","value":{"term":"3"}}\n');
+    expect(stage.program.conclude()?.summary).toContain('has a wrong `value.term`');
+    expect(canAskStatus(asking, stage.address)).toBe(false);
+  });
+
+  it('can give files to a joining node, or refuse the change', async () => {
+    const stage = await Stage.ready(asking);
+    const add = () =>
+      asking.changeMembership?.({} as never, 'n1', { change: 'add', node: 'n3', wiped: true }, stage.address, 7);
+    const replies = Promise.all([add(), add()]);
+    stage.print('{"id":1,"type":"ok","value":{"files":{"/peers":"n1"}}}\n{"id":2,"type":"fail","error":"busy"}\n');
+    expect(stage.input[0]).toContain('"key":"n3","prepared":7,"value":{"change":"add","wiped":true}');
+    expect(await replies).toEqual([
+      { confirmed: true, detail: 'add n3', files: { '/peers': 'n1' } },
+      { confirmed: false, detail: 'add n3: busy' },
+    ]);
+  });
+
+  it('gives way to the functions of an adapter that builds on it, and to its client', () => {
+    const own = defineSystem({ ...asking, status: zookeeper.status });
+    expect(own.programOfClient?.answers).toEqual(['changeMembership']);
+    expect(defineSystem({ ...asking, client: { program: 'java' } }).lacksStatus).toBe(true);
+  });
+});

@@ -39,15 +39,23 @@ type Client struct{ http http.Client }
 // Perform returns "fail" only if the operation definitely had no effect.
 func (c *Client) Perform(ctx context.Context, r Request) Answer {
 	operation, _ := json.Marshal(map[string]any{"f": r.F, "key": r.Key, "value": r.Value})
+	method, path := "POST", "/"
+	// Assay sends these only if the adapter lists them in client.answers.
+	switch r.F {
+	case "status": // The answer's value is like {"role":"leader","term":3,"commitIndex":41}.
+		method, path, operation = "GET", "/status", nil
+	case "changeMembership", "transferLeadership": // Key is the node. A change has a value like {"change":"remove"}.
+		path = "/admin"
+	}
 	answer := Answer{Type: "fail", Error: "no node was reached"}
 	for _, node := range r.Nodes {
-		status, body, err := c.post(ctx, node, operation)
+		status, body, err := c.send(ctx, method, "http://"+node+path, operation)
 		var failed *net.OpError
 		switch {
 		case errors.As(err, &failed) && failed.Op == "dial":
 		case err != nil:
 			return Answer{Type: "unknown", Node: node, Error: err.Error()}
-		case status == 200 && r.F == "read":
+		case status == 200 && (r.F == "read" || r.F == "status"):
 			return Answer{Type: "ok", Node: node, Value: body}
 		case status == 200:
 			return Answer{Type: "ok", Node: node}
@@ -62,8 +70,8 @@ func (c *Client) Perform(ctx context.Context, r Request) Answer {
 	return answer
 }
 
-func (c *Client) post(ctx context.Context, node string, body []byte) (int, []byte, error) {
-	request, _ := http.NewRequestWithContext(ctx, "POST", "http://"+node, bytes.NewReader(body))
+func (c *Client) send(ctx context.Context, method, url string, body []byte) (int, []byte, error) {
+	request, _ := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
 	response, err := c.http.Do(request)
 	if err != nil {
 		return 0, nil, err

@@ -13,6 +13,15 @@ from typing import Any
 
 Json = dict[str, Any]
 
+# Assay sends these only if the adapter lists them in `client.answers`.
+ROUTES = {
+    # The answer's value is like {"role": "leader", "term": 3, "commitIndex": 41}.
+    "status": ("GET", "/status"),
+    # `key` is the node. A change has a value like {"change": "remove"}.
+    "changeMembership": ("POST", "/admin"),
+    "transferLeadership": ("POST", "/admin"),
+}
+
 
 class Client:
     """One client, with one operation at a time. TODO: open your library's connection here, and call it."""
@@ -21,6 +30,7 @@ class Client:
         """Returns "fail" only if the operation definitely had no effect. An exception means "unknown"."""
         deadline = time.monotonic() + request["timeoutMs"] / 1000
         operation = json.dumps({name: request.get(name) for name in ("f", "key", "value")}).encode()
+        method, path = ROUTES.get(request["f"], ("POST", "/"))
         answer = {"type": "fail", "error": "no node was reached"}
         for node in request["nodes"]:
             with closing(HTTPConnection(node, timeout=max(0.001, deadline - time.monotonic()))) as connection:
@@ -28,10 +38,10 @@ class Client:
                     connection.connect()
                 except OSError:
                     continue
-                connection.request("POST", "/", operation)
+                connection.request(method, path, operation if method == "POST" else None)
                 response = connection.getresponse()
                 body = response.read()
-            if response.status == 200 and request["f"] == "read":
+            if response.status == 200 and request["f"] in ("read", "status"):
                 return {"type": "ok", "node": node, "value": json.loads(body)}
             if response.status == 200:
                 return {"type": "ok", "node": node}
