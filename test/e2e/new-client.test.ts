@@ -15,7 +15,7 @@ describe('assay new client', async () => {
     ['python', 'python3'],
     ['go', 'go'],
     ['java', 'javac'],
-    ['rust', 'cargo'],
+    ['rust', 'rustc'],
   ] as const) {
     inTurn(it.skipIf(lacking || lacksTool(tool)))(
       `writes a client in ${language} that passes the doctor with the server of \`assay new system\`, and can move a leader`,

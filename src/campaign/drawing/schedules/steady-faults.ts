@@ -52,6 +52,8 @@ export function steadyFaults({ system, systemOptions, catalogue, nodes, kinds, i
   const { steadiness } = progressLimitsOf(system, systemOptions, nodes);
   if (!steadiness || nodes <= steadiness.quorum || namesNoLeader(system)) return [];
   if (system.guessesRoles?.(systemOptions) || (isReal && steadiness.toleratedStallMs === undefined)) return [];
+  // A partition completes the evidence of the other faults.
+  if (!kinds.includes('cut') || !isBuiltInNemesis('partition', catalogue)) return [];
   const lastsMs = (operationTimeoutMs: number): number => {
     const limits = { ...steadiness, operationTimeoutMs, isReal, clientsBackOff: system.programOfClient !== undefined };
     return Math.ceil((steadiness.settlesMs ?? 0) + TIMES.beyond * longestOutageMs(limits, nodes));
@@ -66,7 +68,7 @@ export function steadyFaults({ system, systemOptions, catalogue, nodes, kinds, i
       const run = { nodes, nemeses: [{ name, options: { ...options, ...pace } }] };
       // The run's evidence needs a change of the leader.
       const hitsLeader = Object.values(options).some((victim) => victim.includes('leader'));
-      return { nemeses: (hitsLeader ? run : withLastResort(run, false, name)).nemeses, timeLimitMs };
+      return { nemeses: (hitsLeader ? run : withLastResort(run, false)).nemeses, timeLimitMs };
     },
     episode: (operationTimeoutMs) => [
       { name, options: { ...options, rounds: '1', interval: '200ms', duration: asMs(lastsMs(operationTimeoutMs)) } },

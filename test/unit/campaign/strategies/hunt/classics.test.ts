@@ -94,8 +94,8 @@ it('a server gets each classic once and briefly in two runs, and the hunt says w
   expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 2, after \d/);
   expect(record.hunt?.classics?.completed?.wallMs).toBeLessThanOrEqual(record.wallMs);
   const opening = requests.slice(0, 2).map(({ options }) => options);
-  // The leader is cut off twice, to measure the election, and once more under reads alone.
-  expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(CLASSICS.length + 2);
+  // The leader is cut off twice, to measure the election, once under reads alone, and once for long.
+  expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(CLASSICS.length + 3);
   const holds = opening.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'stall'));
   expect(holds.map(({ options }) => options.rounds)).toEqual(['10']);
 });
