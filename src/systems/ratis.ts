@@ -30,6 +30,10 @@ const releases = new Releases({
 
 const optionsSchema = z
   .object({
+    reads: z
+      .enum(['read-index', 'log'])
+      .default('read-index')
+      .describe("how reads are served: at any node, as the library's linearizable reads, or through the log"),
     snapshotEntries: wholeNumber(50, { min: 1 })
       .meta({ drawn: [10, 50, 500] })
       .describe('snapshot.auto.trigger.threshold: number of log entries between snapshots'),
@@ -88,6 +92,7 @@ export default defineSystem({
         ...['java', ...JAVA_FLAGS, '-cp', `${releases.pathOf(context)}/*`, 'kv.Server'],
         ...propertiesOf(optionsSchema.parse(context.options)),
       ],
+      env: { READS: optionsSchema.parse(context.options).reads },
       files: identityFiles(memberId(context.id), context.nodes),
       envFile: IDENTITY_FILE,
     }),
@@ -105,7 +110,7 @@ export default defineSystem({
   },
   limits: {
     leastNodes: 1,
-    varies: ['snapshotEntries', 'segmentBytes', 'maxEntriesPerMessage', 'chunkBytes', 'preVote'],
+    varies: ['reads', 'snapshotEntries', 'segmentBytes', 'maxEntriesPerMessage', 'chunkBytes', 'preVote'],
     runDefaults: { rate: 20 },
   },
   administration: { changeMembership, transferLeadership, upgrades: releases.upgrades },

@@ -1,7 +1,9 @@
 import type { MembershipChange, MembershipReply, NodeId, ProbeResult, Requests } from 'assay/plugin';
 import { ask, isOk } from './client.js';
 import { identityFiles, memberId, nodeOf, withAddress } from './identity.js';
-import { PROBE_TIMEOUT_MS, type Report, readReport } from './status.js';
+import { type Report, readReport } from './status.js';
+
+const BARRIER_TIMEOUT_MS = 2000;
 
 /** Adds a node only once it runs, because only the node knows which member it is. */
 export async function changeMembership(
@@ -9,9 +11,9 @@ export async function changeMembership(
   leader: NodeId,
   { change, node, wiped, staysLearner }: MembershipChange,
 ): Promise<MembershipReply> {
-  // After a linearizable read, the report has every committed change.
-  const read = await ask(requests, leader, 'read null', PROBE_TIMEOUT_MS);
-  if (!isOk(read)) return { confirmed: false, detail: `${leader} does not serve: ${read}` };
+  // A deposed leader could confirm that nothing needs to change. Deleting an unused key shows that this one leads.
+  const barrier = await ask(requests, leader, 'write barrier null', BARRIER_TIMEOUT_MS);
+  if (!isOk(barrier)) return { confirmed: false, detail: `${leader} does not serve: ${barrier}` };
   const report = await readReport(requests, leader);
   if (!report) return { confirmed: false, detail: `${leader} does not list the members` };
   if (change === 'add') {

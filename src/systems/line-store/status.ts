@@ -2,7 +2,7 @@ import { type NodeId, type NodeStatus, type Requests, z } from 'assay/plugin';
 import { ask, isOk } from './client.js';
 import { nodeOf } from './identity.js';
 
-export const PROBE_TIMEOUT_MS = 1000;
+const TIMEOUT_MS = 1000;
 
 /** Both logs begin at 0. For "no entry", openraft has null, and Ratis has -1. */
 const indexSchema = z
@@ -30,7 +30,7 @@ export type Report = z.output<typeof reportSchema>;
 
 /** A node's answer to `status`. Undefined if it gives none. */
 export async function readReport(requests: Requests, node: NodeId): Promise<Report | undefined> {
-  const answer = await ask(requests, node, 'status', PROBE_TIMEOUT_MS);
+  const answer = await ask(requests, node, 'status', TIMEOUT_MS);
   return isOk(answer) ? reportSchema.parse(JSON.parse(answer.slice('ok '.length))) : undefined;
 }
 

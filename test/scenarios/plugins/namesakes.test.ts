@@ -23,7 +23,7 @@ const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
 const COUNTER = { 'workloads/mine.mjs': copyOf('workloads/register', "name: 'counter'") };
 
 describe("a plugin with the name of one of Assay's own", () => {
-  restInTurn(it).each(['redis', 'nats', 'zookeeper'])('wins: the system %s', async (name) => {
+  restInTurn(it).each(['redis', 'nats', 'zookeeper', 'openraft', 'ratis'])('wins: the system %s', async (name) => {
     const folder = folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: '${name}'`) });
     const record = await run({ ...SHORT, system: name }, { catalogue: await loadCatalogue(folder) });
     expect(record.verdict).toBe('valid');

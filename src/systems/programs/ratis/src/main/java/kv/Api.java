@@ -25,6 +25,9 @@ final class Api {
       Pattern.compile("status|(read|voter|remove|transfer|(write|append|cas \\S+) \\S+) \\S+");
   private static final long TRANSFER_TIMEOUT_MS = 2000;
 
+  /** In Ratis 3.3.0, a deposed leader can answer even a linearizable query from its old state. */
+  private static final boolean LOGS_READS = !"read-index".equals(System.getenv("READS"));
+
   // Ratis takes a request with a known client and call number for a retry.
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
@@ -49,11 +52,11 @@ final class Api {
     try {
       return switch (words[0]) {
         case "status" -> "ok " + status();
-        case "read" -> submit(RaftClientRequest.readRequestType(), words[1]);
+        case "read" -> LOGS_READS ? replicate(line) : query(words[1]);
         case "voter" -> add(Server.parseMember(words[1]));
         case "remove" -> replace(RaftPeerId.valueOf(words[1]), List.of());
         case "transfer" -> transfer(RaftPeerId.valueOf(words[1]));
-        default -> update(line);
+        default -> replicate(line);
       };
     } catch (IOException | RuntimeException error) {
       return "error " + error;
@@ -68,9 +71,13 @@ final class Api {
    * Even a {@code NotLeaderException} leaves the outcome unknown: a deposed leader returns it for
    * its pending entries, and another node may still commit those.
    */
-  private String update(String line) throws IOException {
+  private String replicate(String line) throws IOException {
     boolean isLeader = division.getInfo().isLeaderReady();
     return isLeader ? submit(RaftClientRequest.writeRequestType(), line) : "elsewhere";
+  }
+
+  private String query(String key) throws IOException {
+    return submit(RaftClientRequest.readRequestType(), key);
   }
 
   private String submit(RaftClientRequest.Type type, String message) throws IOException {

@@ -97,7 +97,7 @@ final class Machine extends BaseStateMachine {
   @Override
   public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
-    String answer = store.update(entry.getStateMachineLogEntry().getLogData().toStringUtf8());
+    String answer = store.execute(entry.getStateMachineLogEntry().getLogData().toStringUtf8());
     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
     return CompletableFuture.completedFuture(Message.valueOf(answer));
   }

@@ -57,7 +57,7 @@ public final class Server {
     var properties = new RaftProperties();
     GrpcConfigKeys.Server.setPort(properties, Integer.parseInt(self.getAddress().split(":")[1]));
     RaftServerConfigKeys.setStorageDir(properties, List.of(new File(variable("DATA"), "ratis")));
-    // By default, a deposed leader answers reads from its old state.
+    // By default, a leader answers queries without asking whether it still leads.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     for (String setting : settings) {
       String[] parts = setting.split("=", 2);

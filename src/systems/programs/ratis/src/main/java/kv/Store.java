@@ -7,7 +7,7 @@ import java.util.TreeMap;
 final class Store {
   private final Map<String, String> values = new TreeMap<>();
 
-  /** A hash of all updates, so that the digest also shows a wrong one that was overwritten. */
+  /** A hash of all requests, so that the digest also shows a wrong one that was overwritten. */
   private long history;
 
   /** The inverse of {@link #serialize}. */
@@ -35,12 +35,15 @@ final class Store {
     return values.getOrDefault(key, "null");
   }
 
-  /** Executes a client's write, cas or append, and returns the answer. */
-  String update(String request) {
+  /** Executes a client's read, write, cas or append, and returns the answer. */
+  String execute(String request) {
     history = history * 1_000_003 + request.hashCode();
     String[] words = request.split(" ");
     String key = words[1];
     String old = read(key);
+    if (words[0].equals("read")) {
+      return "ok " + old;
+    }
     String value = words[words.length - 1];
     if (words[0].equals("cas") && !old.equals(words[2])) {
       return "mismatch";
