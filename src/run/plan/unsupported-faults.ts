@@ -64,6 +64,12 @@ export function asPromised(abilities: Abilities, system: System, systemOptions: 
   return { ...abilities, byzantine: { able: false, reason: `${system.name} does not promise to tolerate traitors` } };
 }
 
+/** Removes upgrades if only the user could name the version to switch to. */
+export function withKnownUpgrade(abilities: Abilities, system: System, systemOptions: unknown): Abilities {
+  if (!abilities.upgrade.able || system.upgrades?.otherVersion(systemOptions as never)) return abilities;
+  return { ...abilities, upgrade: { able: false, reason: `the adapter of ${system.name} names no other version` } };
+}
+
 /** Removes the faults for which the cluster has too few nodes. */
 export function forSize(abilities: Abilities, nodes: number): Abilities {
   const unable = (least: number, kinds: readonly FaultKind[]) =>

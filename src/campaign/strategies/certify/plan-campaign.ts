@@ -21,7 +21,13 @@ import { asWritten, parseOptions } from '../../../run/catalogue/parse-options.js
 import { needsClients } from '../../../run/commands/refusals.js';
 import { beyondLimit, mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';
-import { asPromised, byDefault, forSize, sparedFaults } from '../../../run/plan/unsupported-faults.js';
+import {
+  asPromised,
+  byDefault,
+  forSize,
+  sparedFaults,
+  withKnownUpgrade,
+} from '../../../run/plan/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCommands, hasCostlyStart } from '../../drawing/cluster-kinds.js';
 import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
@@ -98,7 +104,8 @@ export async function planCampaign(
     if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
     const abilities = await backend.abilities(system, FAULT_KINDS, systemOptions);
     requireRunnable(system, backend, abilities);
-    const able = asPromised(forSize(abilities, nodes), system, systemOptions, nodes);
+    const possible = withKnownUpgrade(forSize(abilities, nodes), system, systemOptions);
+    const able = asPromised(possible, system, systemOptions, nodes);
     const wanted = byDefault(able, system, systemOptions);
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
     const wasPlanned = ({ options: { workload } }: CampaignStep) =>
