@@ -24,6 +24,7 @@ final class Api {
   private static final Pattern REQUEST =
       Pattern.compile("status|(read|voter|remove|transfer|(write|append|cas \\S+) \\S+) \\S+");
   private static final long TRANSFER_TIMEOUT_MS = 2000;
+  private static final long POLL_MS = 20;
 
   /** In Ratis 3.3.0, a deposed leader can answer even a linearizable query from its old state. */
   private static final boolean LOGS_READS = !"read-index".equals(System.getenv("READS"));
@@ -58,7 +59,7 @@ final class Api {
         case "transfer" -> transfer(RaftPeerId.valueOf(words[1]));
         default -> replicate(line);
       };
-    } catch (IOException | RuntimeException error) {
+    } catch (IOException | InterruptedException | RuntimeException error) {
       return "error " + error;
     }
   }
@@ -71,9 +72,13 @@ final class Api {
    * Even a {@code NotLeaderException} leaves the outcome unknown: a deposed leader returns it for
    * its pending entries, and another node may still commit those.
    */
-  private String replicate(String line) throws IOException {
-    boolean isLeader = division.getInfo().isLeaderReady();
-    return isLeader ? submit(RaftClientRequest.writeRequestType(), line) : "elsewhere";
+  private String replicate(String line) throws IOException, InterruptedException {
+    DivisionInfo info = division.getInfo();
+    // A new leader refuses requests until it has committed its first entry.
+    while (info.isAlive() && info.isLeader() && !info.isLeaderReady()) {
+      Thread.sleep(POLL_MS);
+    }
+    return info.isLeaderReady() ? submit(RaftClientRequest.writeRequestType(), line) : "elsewhere";
   }
 
   private String query(String key) throws IOException {
