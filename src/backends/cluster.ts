@@ -42,6 +42,8 @@ interface ClusterSpec {
 
 /** What a cluster must know of the faults to come. */
 export interface FaultSettings {
+  /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
+  readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** Kinds of fault that may be injected. */
   readonly kinds: readonly FaultKind[];
   /** Overrides of the system's options that nodes may be restarted with during the run. */

@@ -5,6 +5,7 @@ import { TEST_COMMANDS } from '../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../core/history/assertions.js';
 import { describeCrash, lastWordsIn, lineBeforeAbort, signalOf } from '../core/history/crash-words.js';
 import {
+  beganUsOf,
   type CrashCause,
   type CrashEvent,
   crashIn,
@@ -97,10 +98,16 @@ class CrashChecker implements Checker {
   private readonly timeline = new Timeline();
   /** Whether a node has answered anything. */
   private wasUp = false;
+  /** The part of the load before the first fault, end of a process or abandoned request. Nothing broke a connection then. */
+  private readonly undisturbed = { fromUs: Infinity, toUs: Infinity };
 
   observe(event: RunEvent): void {
     this.wasUp ||= event.kind === 'ok' || (event.kind === 'status' && event.status.up);
     this.timeline.observe(event);
+    const { undisturbed } = this;
+    if (event.kind === 'phase' && event.phase === 'load') undisturbed.fromUs = event.timeUs;
+    else if (event.timeUs >= undisturbed.fromUs && mayBreakConnections(event))
+      undisturbed.toUs = Math.min(undisturbed.toUs, event.kind === 'fault' ? beganUsOf(event) : event.timeUs);
     if (event.kind === 'assertion' && isBroken(event)) this.broken.push(event);
     const note = event.kind === 'note' ? event : undefined;
     const crash = crashIn(event) ?? (note?.excuse && crashOfOlder(note));
@@ -145,6 +152,10 @@ class CrashChecker implements Checker {
   /** Undefined for a violation. A treason or an assertion may be recorded after the crash that it explains. */
   private markOf({ crash, excuse }: Seen): MarkReason | undefined {
     if (this.timeline.isTraitor(crash.node, crash.timeUs)) return 'traitor';
+    const { fromUs, toUs } = this.undisturbed;
+    // That is no proof of a bug, because a peer may close a connection for reasons of its own.
+    if (excuse === 'lost-connection' && fromUs + NEAR_US < crash.timeUs && crash.timeUs < toUs - NEAR_US)
+      return 'unrecorded';
     return excuse ?? DOUBTS[crash.cause] ?? markByAssertion(crash, this.broken);
   }
 
@@ -158,6 +169,11 @@ class CrashChecker implements Checker {
     if (doubted)
       return { verdict: 'unknown', summary: `Inconclusive: ${doubted.title}, and no fault of the run caused this.` };
     const summary = `No ${firstWith('broken-assertion') ? 'other ' : ''}${firstWith('traitor') ? 'honest ' : ''}node crashed by itself.`;
+    const lost = firstWith('unrecorded');
+    if (lost) {
+      const doubt = `${lost.title}. Its thread tells of a lost connection, but no fault and no client had broken one.`;
+      return { verdict: 'valid', caveat: 'warning', summary: doubt };
+    }
     const exit = firstWith('companion-exit');
     if (exit)
       return { verdict: 'valid', caveat: 'warning', summary: `${summary} The auxiliary machine ${exit.title}.` };
@@ -201,6 +217,14 @@ class CrashChecker implements Checker {
       toUs: timeUs,
     };
   }
+}
+
+function mayBreakConnections(event: RunEvent): boolean {
+  if (event.kind === 'status') return !event.status.up;
+  // A read that times out has failed, whereas an update has an unknown outcome.
+  if (event.kind === 'fail') return event.f === 'read';
+  const crash = crashIn(event);
+  return crash ? !crash.hasSurvived : event.kind === 'fault' || event.kind === 'info' || event.kind === 'phase';
 }
 
 /** Older histories have only the text of an excused crash: "n1 stopped on a bad disk: REASON". */

@@ -9,6 +9,8 @@ import type {
 import { AssayError, invariant } from '../core/kernel/errors.js';
 import { runNodes } from '../core/kernel/ids.js';
 import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
+import { hasTrait } from '../core/ports/fault-kinds.js';
+import { nodesOf } from '../core/ports/faults.js';
 import { awaitedFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
@@ -86,7 +88,15 @@ export async function removeCluster(run: RunContext): Promise<void> {
 
 function faultSettings(run: RunContext): FaultSettings {
   const { plan, hooks, liveness } = run;
+  const badDisks = new Set<string>();
+  // The history has a fault only after its probe, which may be too late.
+  hooks.add({
+    onFaultBegun(_id, fault) {
+      if (hasTrait(fault.kind, 'fails-io')) for (const node of nodesOf(fault)) badDisks.add(node);
+    },
+  });
   return {
+    mayHaveFailedWrite: (node) => badDisks.has(node),
     kinds: plannedKinds(plan),
     upgrades: upgradesOf(plan),
     calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcp.untilUs),

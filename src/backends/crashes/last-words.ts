@@ -74,7 +74,7 @@ function inUsualForm(condition: string): string {
 }
 
 export function tellsOfLostConnection(words: string): boolean {
-  return LOST_CONNECTION.some((said) => said.test(words));
+  return !isAssertion(words) && LOST_CONNECTION.some((said) => said.test(words));
 }
 
 /** Whether the words fit a client whose server is down or cut off. */

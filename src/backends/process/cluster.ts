@@ -86,6 +86,7 @@ export class ProcessCluster implements Cluster {
     this.carrier = carrier;
     this.saved = new SavedFiles(options, limits.saved);
     this.exchange = protocol.connect({
+      mayHaveFailedWrite: options.mayHaveFailedWrite,
       inRealTime: true,
       nodes,
       workload: options.workload,

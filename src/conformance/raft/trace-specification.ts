@@ -24,10 +24,10 @@ class RaftTraceSurvey implements PartialTraceSurvey {
     this.observations.note(event);
   }
 
-  finish({ header, hidesMessages, doubtful, inRunTime = false, memberChanges, mayForget }: TraceFileFacts): void {
+  finish({ header, hidesMessages, doubtful, inRunTime = false, memberChanges, ...causes }: TraceFileFacts): void {
     this.observations.otherMessages = hidesMessages;
     this.observations.inRunTime = inRunTime;
-    if (mayForget) this.observations.mayForget = mayForget;
+    this.observations.causes = causes;
     this.observations.finish(header, memberChanges);
     for (const node of doubtful) this.observations.distrust(node);
   }

@@ -111,6 +111,8 @@ export interface Wires {
    * it arrives.
    */
   carry(link: Link, parcel: Parcel): void;
+  /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
+  readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** Absent if the backend has no twins. */
   readonly sides?: TwinSides;
   /** Adds a line to a file in the run's folder. Does nothing if the run is not saved. */

@@ -62,6 +62,10 @@ export interface TraceFileFacts {
   readonly inRunTime?: boolean;
   /** Whether a fault or its design allows the node to restart without a term that it had stored. Default: never. */
   readonly mayForget?: (node: NodeId) => boolean;
+  /** How often the node may have restarted by this time of its trace. Undefined, as by default: any number of times. */
+  readonly mostRestarts?: (node: NodeId, timeUs: number | undefined) => number | undefined;
+  /** Whether a fault may have made one of the node's writes fail so far. Default: true. */
+  readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** Only for the trace of a run in which Assay changed the members. */
   readonly memberChanges?: MemberChanges | undefined;
 }

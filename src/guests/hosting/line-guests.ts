@@ -71,6 +71,7 @@ export class LineGuests implements GuestRole {
       random: options.random.fork('protocol'),
       write: (id, line) => this.write(id, line),
       carry: (link, parcel) => this.carry(link, parcel),
+      mayHaveFailedWrite: options.mayHaveFailedWrite,
       sides: context.tcp.twins.sides,
       save: (file, line) => {
         this.saved.add(file, line);

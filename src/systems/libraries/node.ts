@@ -62,9 +62,17 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
       connect(wires) {
         // The library's own transport bypasses the exchange.
         if (Object(options).transport === 'tcp') return new LibraryExchange(wires, speech, []);
-        const { nodes, workload } = wires;
+        const { nodes, workload, mayHaveFailedWrite } = wires;
         const [save, implied] = [wires.save.bind(wires), impliedSteps(nodes)];
-        const judge = raftObserver({ nodes, workload, save, implied, mapping: MAPPING, durable: true });
+        const judge = raftObserver({
+          nodes,
+          workload,
+          save,
+          implied,
+          mayHaveFailedWrite,
+          mapping: MAPPING,
+          durable: true,
+        });
         return new LibraryExchange(wires, speech, [judge]);
       },
     }),

@@ -13,6 +13,7 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { encodeTraceEvent } from '../../core/history/trace-codec.js';
 import { UnknownWords } from '../../core/history/trace-vocabulary.js';
 import { ETCD_FORMAT } from '../../core/history/written-steps.js';
+import { PossibleRestarts } from './possible-restarts.js';
 import { RecordedWords, type SurveyedProtocol } from './recorded-words.js';
 
 /** Finds out what a trace records, and chooses the checkers for it. */
@@ -25,7 +26,7 @@ export interface Survey {
    * Called after the last event. Returns the checkers if the trace is complete. Otherwise returns what it lacks, such
    * as "it has no event Execute".
    */
-  finish(timeline: Timeline): Checker[] | string;
+  finish(timeline: Timeline, restarts: PossibleRestarts): Checker[] | string;
   /** Checks an incomplete trace as far as possible. Absent if the protocol has no such check. */
   checkPartial?(events: Iterable<NumberedEvent>): CheckResult;
 }
@@ -57,6 +58,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
    */
   const lines: (string | undefined)[] = [];
   const faults: FaultEvent[] = [];
+  const restarts = new PossibleRestarts();
   function* events(): Generator<NumberedEvent> {
     for (const [place, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), place + 1];
   }
@@ -77,7 +79,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   async function judge(budgetMs: number): Promise<CheckResult> {
     const timeline = new Timeline();
     for (const fault of faults) timeline.observe(fault);
-    const checkers = survey.finish(timeline);
+    const checkers = survey.finish(timeline, restarts);
     if (typeof checkers === 'string') return checkPartial(checkers);
     for (const fault of faults) for (const each of checkers) each.afterFault?.(fault);
     const complete = await checkComplete(name, checkers, events(), budgetMs).catch((error) => {
@@ -118,6 +120,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
       survey.note(stored, line);
       words.note(stored);
     },
+    observeHistory: (event) => restarts.observe(event),
     afterFault: (event) => void faults.push(event),
     async conclude(budgetMs) {
       if (lines.length === 0) return { checker: name, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };

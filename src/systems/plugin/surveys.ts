@@ -61,7 +61,7 @@ export function raftSurvey(
       isOfEtcd = true;
       hidesMessages = true;
     },
-    finish(timeline) {
+    finish(timeline, restarts) {
       const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
       // A snapshot that is installed without a recorded message shows that the nodes do not record everything they
       // receive.
@@ -76,6 +76,7 @@ export function raftSurvey(
         doubtful: hidesSnapshots ? nodes : doubtful,
         inRunTime: true,
         memberChanges: memberChanges?.(),
+        mostRestarts: restarts.most,
         mayForget: (node) => timeline.had({ node, trait: 'loses-data' }),
       });
       if (isOfEtcd)

@@ -66,7 +66,10 @@ export function watchingEnd(checker: Checker, watch: Watch): Checker {
   if (watch.expectation === 'all' && !watch.isWritten) return checker;
   const end = new TraceEnd(watch);
   return wrapChecker(checker, {
-    observeHistory: (event) => end.observe(event),
+    observeHistory(event) {
+      end.observe(event);
+      checker.observeHistory?.(event);
+    },
     observe(event) {
       end.observe(event);
       checker.observe(event);

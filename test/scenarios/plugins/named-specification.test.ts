@@ -124,6 +124,30 @@ describe("a user's Raft that names raft", () => {
   });
 });
 
+describe('a Raft that records only its commit index', () => {
+  const port = defineSystem({ ...raft, name: 'port', specification: 'raft' });
+  const state = (commitIndex: number) => [{ name: 'State', commitIndex } as unknown as TraceStep];
+  const commits = (told: (index: number) => number) =>
+    recording(port, (step) =>
+      step.name === 'AdvanceCommit' ? state(told(step.commitIndex)) : step.name === 'InitState' ? state(0) : [],
+    );
+
+  inTurn(it)('may lose it in each restart', async () => {
+    const nemeses = ['kill', 'power', 'disk', 'membership', 'upgrade'].map((name) => ({
+      name,
+      options: { interval: '1s', duration: '300ms' },
+    }));
+    const record = await runOf({ ...port, node: commits((index) => index) }, { nemeses, timeLimitMs: 10_000 });
+    expect(ofTrace(record)).toMatchObject([{ anomalies: [], marked: [{ reason: 'unrecorded' }] }]);
+  });
+
+  inTurn(it)('may not lose it in a run without a restart, nor in the stored run', async () => {
+    const { record, again } = await storedRunOf({ ...port, node: commits((index) => index % 20) });
+    expect(ofTrace(record)[0]?.anomalies[0]?.kind).toBe('CommitMonotonic');
+    expect(ofTrace(await again())).toEqual(ofTrace(record));
+  });
+});
+
 describe('a port of a reference that never records one kind of step', () => {
   restInTurn(it).each([
     ['raft', { snapshotEntries: 10, trailingEntries: 2 }],

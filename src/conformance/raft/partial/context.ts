@@ -49,7 +49,8 @@ export interface Step {
  * Applies a step to each state that the node may be in, and returns whether any of them allows it. If none does, the
  * trace is invalid, unless an unrecorded restart could explain the step.
  */
-export function take({ findings, node, event }: At, step: Step): boolean {
+export function take(at: At, step: Step): boolean {
+  const { findings, node, event } = at;
   const { rule, did, claim, shows } = step;
   const isExcusable = node.mayHaveRestarted && !step.isInexcusable;
   const isChecked = step.isChecked && !isExcusable;
@@ -62,13 +63,13 @@ export function take({ findings, node, event }: At, step: Step): boolean {
     return true;
   }
   const excuse = (by: string) => findings.excuse(node, event, { rule, did, allowed, by, needs: NEEDS.starts });
-  if (isExcusable) {
+  if (isExcusable && takeCause(at, step)) {
     excuse(step.contradictsDisk ? 'joining again with an empty disk' : 'an unrecorded restart');
     node.restartUnseen();
     if (step.contradictsDisk) node.durable = null;
     const term = ownTerm(event);
     node.states = [{ ...ANYTHING, term: term === undefined ? ANY : exactly(term) }];
-  } else if (afterRestart.length > 0 && !step.isInexcusable) {
+  } else if (afterRestart.length > 0 && !step.isInexcusable && mostRestarts(at) !== 0) {
     excuse('an unrecorded restart before its election');
     node.unseenSinceElection.clear();
     node.states = afterRestart;
@@ -80,6 +81,21 @@ export function take({ findings, node, event }: At, step: Step): boolean {
   }
   node.become(node.states.map(claim));
   return false;
+}
+
+function mostRestarts({ observations, node, event }: At): number | undefined {
+  return observations.causes.mostRestarts?.(node.id, event.timeUs);
+}
+
+/** Whether the run, if it is known, had the restart or the loss of a disk that the step needs. Uses that restart up. */
+function takeCause(at: At, { contradictsDisk }: Step): boolean {
+  const { observations, node } = at;
+  const most = mostRestarts(at);
+  if (most === undefined) return true;
+  if (contradictsDisk) return observations.causes.mayForget?.(node.id) === true;
+  if (node.usedRestarts >= most) return false;
+  node.usedRestarts++;
+  return true;
 }
 
 /** The states after the step. If no state allows the step, `allowed` says what the specification allows instead. */

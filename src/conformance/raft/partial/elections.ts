@@ -84,7 +84,7 @@ export function compareTermAfterStart(at: At): void {
   const rule = PARTIAL_RULES.termMonotonic;
   const { storedTerm } = node;
   if (term < storedTerm) node.storedTerm = 0;
-  if (term < storedTerm && !at.observations.mayForget(node.id)) {
+  if (term < storedTerm && !at.observations.causes.mayForget?.(node.id)) {
     at.findings.checked(rule);
     const allowed = `to restart in term ${storedTerm} or later, because it had led that term, and so had stored it`;
     contradict(at, { rule, did, allowed });

@@ -54,6 +54,8 @@ export class PartialNode {
   isImpossible = false;
   /** Number of restarts that are not recorded, but must have happened. */
   unseenRestarts = 0;
+  /** How many of the restarts that the run knows of have excused a step. */
+  usedRestarts = 0;
   /** The node's term before a recorded restart. Kept until the new process records its own term. */
   termBeforeStart: number | undefined;
   /** The node's last known vote. It is kept across recorded restarts. */

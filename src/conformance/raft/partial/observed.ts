@@ -1,4 +1,5 @@
 import type { MemberChanges } from '../../../core/contracts/member-changes.js';
+import type { TraceFileFacts } from '../../../core/contracts/trace-specification.js';
 import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../core/history/raft/schema.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { RecordedConfigurations } from './configurations.js';
@@ -157,8 +158,8 @@ export class Observations {
   otherMessages = false;
   /** Whether the events' times are on the run's clock. */
   inRunTime = false;
-  /** Whether a fault or its design allows the node to restart without a term that it had stored. */
-  mayForget: (node: string) => boolean = () => false;
+  /** What a run knows of the events that would excuse a step. */
+  causes: Pick<TraceFileFacts, 'mayForget' | 'mostRestarts' | 'mayHaveFailedWrite'> = {};
   /** Present if the network recorded the trace, and not the nodes. */
   network: TraceHeader['network'];
   unrecorded = new UnrecordedChanges();

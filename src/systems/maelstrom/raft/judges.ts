@@ -23,9 +23,10 @@ export function raftJudges(
         ? TUTORIAL
         : parseMapping(readText(option), option);
   return (wires) => {
-    const { nodes, workload } = wires;
+    const { nodes, workload, mayHaveFailedWrite } = wires;
     const save: Wires['save'] = (file, line) => wires.save(file, line);
-    const ofMessages = mapping === 'none' ? [] : [raftObserver({ nodes, mapping, save, durable, workload })];
+    const ofMessages =
+      mapping === 'none' ? [] : [raftObserver({ nodes, mapping, save, durable, workload, mayHaveFailedWrite })];
     return [...ofMessages, new OwnSteps(nodes, save, durable)];
   };
 }

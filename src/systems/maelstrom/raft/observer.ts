@@ -24,6 +24,8 @@ export interface RaftContext {
   readonly save: Wires['save'];
   /** Whether the nodes are meant to keep their state in a restart. */
   readonly durable?: boolean;
+  /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
+  readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** The name of the run's workload. */
   readonly workload?: string | undefined;
   /**
@@ -53,12 +55,12 @@ class MessageTrace implements Observer {
   private entries = 0;
 
   constructor(private readonly context: RaftContext) {
-    const { nodes, mapping, durable = false, save } = context;
+    const { nodes, mapping, durable = false, save, mayHaveFailedWrite } = context;
     this.nodes = new Set(nodes);
     this.translator = new Translator(nodes, mapping === 'auto' ? TUTORIAL : mapping);
     this.file = new TraceFile(MESSAGE_TRACE, { nodes, network: { durable } }, save);
     const survey = raftTraceSpecification.survey();
-    survey.finish({ header: this.file.header, hidesMessages: true, doubtful: [], inRunTime: true });
+    survey.finish({ header: this.file.header, hidesMessages: true, doubtful: [], inRunTime: true, mayHaveFailedWrite });
     this.checker = survey.partialChecker(nodes);
   }
 

@@ -66,7 +66,7 @@ function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evide
     did: `campaigned in term ${term}, and also voted for ${other}`,
   };
   // A node with a disk may ask the others while it stores its own vote, and give up if that fails.
-  if (context.isDurable) {
+  if (context.isDurable && context.observations.causes.mayHaveFailedWrite?.(node.id) !== false) {
     context.findings.excuse(node.partial, event, { ...step, by: 'a failure to store its vote', needs: NEEDS.syncs });
   } else report(sighting, { ...step, evidence: [evidence] });
 }

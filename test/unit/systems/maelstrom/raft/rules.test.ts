@@ -349,6 +349,16 @@ describe('a trace of messages', () => {
     expect(brokenRules(wire.conclude())).toEqual(rules);
   });
 
+  it.each([
+    ['n2', []],
+    ['n0', ['HandleRequestVoteRequest']],
+  ])('judges the candidate n2, which votes for another, after a disk fault on %s', (faulty, rules) => {
+    const wire = new Wire({ durable: true, mayHaveFailedWrite: (node) => node === faulty });
+    wire.ask('n2', 'n1', 1);
+    wire.answer(wire.ask('n0', 'n2', 1));
+    expect(brokenRules(wire.conclude())).toEqual(rules);
+  });
+
   it('lets a candidate with a disk give up and vote for another, but not lead that term too', () => {
     const wire = new Wire({ durable: true });
     const request = wire.ask('n2', 'n1', 1);
