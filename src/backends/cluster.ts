@@ -76,6 +76,8 @@ export interface SimulatorSettings {
   readonly skipsIdleWakeups: boolean;
   /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
   readonly isOlderLinux: boolean;
+  /** Whether guests have the disk of a schedule from before the model of ext4. */
+  readonly isOlderDisk: boolean;
   /** Whether Assay's library takes the place of a simulated machine's libvoidstar.so. */
   readonly replacesSdkLibrary: boolean;
   /** Whether the workload is `test-commands`. The machines' programs may then ask for a time without faults. */
@@ -165,6 +167,7 @@ const DEFAULTS: Settings = {
   isThrifty: true,
   skipsIdleWakeups: true,
   isOlderLinux: false,
+  isOlderDisk: false,
   replacesSdkLibrary: true,
   runsCommands: false,
   tellsMembers: true,

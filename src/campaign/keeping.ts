@@ -93,7 +93,10 @@ export function sightingsIn({ news, failures, later }: Reading, after: string | 
   );
   return all.map(({ failure, headline, after: known }, place) => {
     const own = occurrences[place] ?? [];
-    const [{ fromUs = Number.NaN, nodes: [node] = [] } = {}] = inTime(own, (each) => each);
+    const [{ fromUs = Number.NaN, nodes: [node] = [], circumstances: { staleFiles } = {} } = {}] = inTime(
+      own,
+      (each) => each,
+    );
     const earlier = names.slice(0, place);
     const atOnce = earlier.filter((_, other) =>
       occurrences[other]?.some(
@@ -102,7 +105,7 @@ export function sightingsIn({ news, failures, later }: Reading, after: string | 
       ),
     );
     const others = { beside: names.toSpliced(place, 1), behind: [...new Set([known ?? [], earlier].flat())], atOnce };
-    return { ...failure, headline, runs: 1, ...others, ...countTriggers(own) };
+    return { ...failure, headline, runs: 1, ...others, ...(staleFiles && { staleFiles }), ...countTriggers(own) };
   });
 }
 

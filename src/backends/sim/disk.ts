@@ -34,6 +34,11 @@ export class SimDisk {
   system = new FileSystem();
   /** How many faults in force make the disk full or unreadable, and the time that faults add to each sync. */
   readonly faults = { full: 0, unreadable: 0, slowUs: 0 };
+  /**
+   * Whether it is the disk of an older schedule, whose failure may need that: its journal holds only names, it writes
+   * nothing back by itself, and when it is full it refuses new files but fills holes.
+   */
+  isOlder = false;
   /** Whether a guest has found the disk full or unreadable, or has read a file with a flipped bit. */
   wasFaultMet = false;
   /** The call that a `disk-error` fault makes fail. */
@@ -106,7 +111,7 @@ export class SimDisk {
   /** Applies a power loss to the file system. Call it after the process has died. */
   losePower(damage: readonly PowerDamage[], random = this.random, aimed?: readonly AimedLoss[]): Losses {
     this.dropQueue();
-    const losePower = () => this.system.losePower(damage, random, this.nowUs, aimed);
+    const losePower = () => this.system.losePower(damage, random, this.nowUs, aimed, this.isOlder);
     return this.world.onlooker?.onPowerFailure(this, losePower) ?? losePower();
   }
 }

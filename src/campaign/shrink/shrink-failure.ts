@@ -151,7 +151,7 @@ async function storyOf(
   const guesses = system.guessesRoles?.(
     parseOptions(`system ${system.name}`, system.options, record.options.systemOptions),
   );
-  const teller = new Storyteller(failure, system.words, ofOwnSteps, guesses, ownNamesOf(system));
+  const teller = new Storyteller(failure, system.words, ofOwnSteps, guesses, ownNamesOf(system), system.returnsEmpty);
   const folder = store.open(record.id);
   for (const file of [HISTORY_FILE, TRACE_FILE].map((name) => recordedFile(folder.file(name)))) {
     if (existsSync(file)) for await (const event of readEvents(file)) teller.observe(event);

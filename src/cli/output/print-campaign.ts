@@ -311,7 +311,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
         !(isBrief && failure.gaveUp) &&
         `  ${failure.gaveUp ? 'Its schedule' : 'Replay the smallest run so far'}: ${fromHere(failure.unstored, results)}`,
       ...signs.flatMap((sign) => [
-        `  ${describeSign(sign, failure)}`,
+        `  ${describeSign(sign, failure, record)}`,
         sign.smallest && `  ${replayLine(sign.smallest, place)}`,
         debugOf(sign, '    '),
       ]),

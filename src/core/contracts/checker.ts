@@ -105,6 +105,8 @@ export interface Anomaly {
     readonly faults?: string | undefined;
     /** The sentences of `faults` that say what disks lost. */
     readonly losses?: string | undefined;
+    /** The files, without their numbers, that its nodes read after a power failure had undone a rename to them. */
+    readonly staleFiles?: readonly string[] | undefined;
     /** Sentences: what the node at fault last said of itself, and the errors that logs repeat about it. */
     readonly reports?: string | undefined;
     readonly logs?: string | undefined;

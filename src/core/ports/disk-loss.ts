@@ -6,20 +6,36 @@ import { kindOfStep } from '../history/signs.js';
  */
 export const COMMIT_US = { ext4: 5_000_000, others: 30_000_000 } as const;
 
-export const NAME_STEPS = ['create', 'remove', 'rename'] as const;
-export type NameStep = (typeof NAME_STEPS)[number];
+/**
+ * The age at which ext4 has stored a write without a sync: the page expires after 30 s, the flusher wakes every 5 s, and
+ * the journal is committed.
+ */
+export const WRITEBACK_US = 35_000_000 + COMMIT_US.ext4;
+
+export type NameStep = 'create' | 'remove' | 'rename';
+
+/** The changes that a file system stores in its journal. */
+export const METADATA_STEPS = ['create', 'remove', 'rename', 'truncate', 'extend', 'punch'] as const;
+export type MetadataStep = (typeof METADATA_STEPS)[number];
+
+/** What a program did with a file: it read its bytes, or only asked for its status, which has its size. */
+export type FileUse = 'read' | 'stat';
 
 /** Something that a simulated disk lost in a power failure. */
-export type DiskLoss =
+export type DiskLoss = {
+  readonly path: string;
+  /** What restarted programs have done so far with the file that this loss left. Absent if it left none. */
+  readonly uses?: ReadonlySet<FileUse>;
+} & (
   | {
-      readonly kind: 'name';
-      readonly path: string;
-      readonly step: NameStep;
+      readonly kind: 'metadata';
+      readonly step: MetadataStep;
       readonly ageUs: number;
       /** Whether a journaling file system would already have persisted this change. */
       readonly isCommitted: boolean;
     }
-  | ({ readonly kind: 'bytes'; readonly path: string } & LostBytes);
+  | ({ readonly kind: 'bytes' } & LostBytes)
+);
 
 /** The lost bytes of one file: `bytes` of them, at offsets from `from` up to but not including `to`. */
 export interface LostBytes {
@@ -44,14 +60,14 @@ export interface AimedBytes {
 }
 
 /** A loss that a power failure is to repeat. */
-export type AimedLoss = { readonly path: string } & ({ readonly step: NameStep } | AimedBytes);
+export type AimedLoss = { readonly path: string } & ({ readonly step: MetadataStep } | AimedBytes);
 
 /** By node. A node without an entry loses what the seed decides. */
 export type AimedLosses = ReadonlyMap<string, readonly AimedLoss[]>;
 
 export function aimAt(loss: DiskLoss): AimedLoss {
   const { path } = loss;
-  return loss.kind === 'name'
+  return loss.kind === 'metadata'
     ? { path, step: loss.step }
     : { path, bytes: loss.bytes, from: loss.from, ...(loss.hasGap && { hasGap: true }) };
 }

@@ -38,6 +38,8 @@ export interface OpenFile {
    */
   write(offset: number, bytes: Uint8Array): number;
   truncate(size: number): void;
+  /** Extends the file to at least this size, with room that stays when the disk becomes full. */
+  allocate(size: number): void;
   /** Makes the file's bytes, or the folder's entries, durable. Blocks the process meanwhile. */
   sync(scope?: SyncScope): void;
   /**

@@ -127,6 +127,7 @@ export class GuestNode extends SimNode {
     readonly host = cluster.tcp.host(id) as Host,
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues, cluster.options.system.options);
+    this.disk.isOlder = cluster.options.isOlderDisk;
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
     this.restarts = new Restarts(id, role.tiesOf?.(id) ?? {}, {
       ...cluster.options,
@@ -313,7 +314,7 @@ export class GuestNode extends SimNode {
     this.lastBoot = undefined;
     if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
     const { bytes, each } = this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`), aimed);
-    this.cluster.volumes?.losePower(this.id, damage);
+    this.cluster.volumes?.losePower(this.id, damage, this.disk.isOlder);
     this.cluster.options.onDiskLoss?.(this.disk.nowUs, this.id, each);
     return bytes;
   }

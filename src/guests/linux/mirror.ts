@@ -3,6 +3,7 @@ import { BLOCK } from '../../backends/sim/files/bytes.js';
 import type { Inode } from '../../backends/sim/files/names.js';
 import type { Opened, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import { invariant } from '../../core/kernel/errors.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { SystemError } from '../../core/ports/system-error.js';
 import { SHARED_MEMORY } from '../boot.js';
 import type { Kernel } from '../guest.js';
@@ -15,6 +16,8 @@ const MODE = { type: 0o170000, folder: 0o040000, file: 0o100000, link: 0o120000 
 
 /** Keeps the simulator's disk and its /dev/shm the same as the supervisor's real files. */
 export class Mirror {
+  /** The world's time at which the process last ran. */
+  lastTurnUs: Micros = 0;
   /** By the numbers that messages give them. */
   private readonly opened = new Map<number, Opened>();
 
@@ -73,7 +76,7 @@ export class Mirror {
       const isDamaged = inode.flippedBits > 0;
       const { size } = current;
       const content = current.read(0, Math.min(BLOCK, current.writtenSize));
-      this.wire.send('putFile', { ...common, size, content, isUnbuffered, isDamaged });
+      this.wire.send('putFile', { ...common, size, content, isUnbuffered, isDamaged, isWatched: inode.isWatched });
       for (const extent of current.extents(BLOCK)) this.wire.send('patchFile', { ...common, size, ...extent });
       return;
     }
@@ -98,7 +101,15 @@ export class Mirror {
       case 'fileZero':
         return void this.file(report.file).zero(report.offset, report.length);
       case 'fileStored':
-        return void this.file(report.file).absorb(report.offset, report.bytes);
+        return void this.file(report.file).absorb(
+          report.offset,
+          report.bytes,
+          report.isOfEarlierTurn ? this.lastTurnUs : undefined,
+        );
+      case 'fileUsed': {
+        const { inode } = this.file(report.file);
+        return void (inode.kind === 'file' && inode.noteUse(report.isRead ? 'read' : 'stat'));
+      }
       case 'fileFlushed':
         return void this.file(report.file).noteFlush();
       case 'fileSync':
@@ -117,7 +128,7 @@ export class Mirror {
       }
       case 'fileRemove': {
         const [files, path] = [this.filesOf(report.folder), this.pathOf(report.folder, report.name)];
-        return void (files.stat(path).kind === 'folder' ? files.removeFolder(path) : files.remove(path));
+        return void (files.open(path).inode.kind === 'folder' ? files.removeFolder(path) : files.remove(path));
       }
     }
   }

@@ -111,6 +111,7 @@ export class NativeProcess implements Guest {
       mayFailWrite,
     });
     const halt = this.haltOf(this.serve());
+    this.mirror.lastTurnUs = this.kernel.streams.time.reachedUs;
     mounts?.endTurn();
     if (mounts?.limit) return { kind: 'unsupported', ...mounts.limit };
     return halt;
@@ -192,6 +193,7 @@ export class NativeProcess implements Guest {
       isThrifty,
       skipsIdleWakeups: this.kernel.skipsIdleWakeups,
       isOlderLinux: this.kernel.isOlderLinux,
+      isOlderDisk: this.kernel.files.isDiskOlder,
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       callUs,
       isIdle,

@@ -101,7 +101,7 @@ export class Mounts {
       else this.limit ??= volume.refusalOfLock(this.machine, inode, path);
       return true;
     }
-    if (!remote || report.kind === 'fileFlushed') return true;
+    if (!remote || report.kind === 'fileFlushed' || report.kind === 'fileUsed') return true;
     const { volume, mount, view } = remote;
     if (report.kind === 'fileWatched') {
       volume.watchers.add(this.time);

@@ -132,9 +132,9 @@ export class SharedVolume {
   }
 
   /** Call it when a machine has lost power. A keeper's own disk has the volume. */
-  losePower(id: MachineId, damage: readonly PowerDamage[]): void {
+  losePower(id: MachineId, damage: readonly PowerDamage[], isOlder: boolean): void {
     if (!this.keeper && !this.volume.holdsNoData && id === this.volume.owner.machine.id)
-      this.staging.system.losePower(damage, this.staging.random, this.world.nowUs);
+      this.staging.system.losePower(damage, this.staging.random, this.world.nowUs, undefined, isOlder);
   }
 
   refusalOfChange({ machine }: Mount, path: string): Limit {

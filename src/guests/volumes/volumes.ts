@@ -93,8 +93,8 @@ export class Volumes {
     for (const volume of this.all) volume.wasRestored(machine);
   }
 
-  losePower(id: MachineId, damage: readonly PowerDamage[]): void {
-    for (const volume of this.all) volume.losePower(id, damage);
+  losePower(id: MachineId, damage: readonly PowerDamage[], isOlder: boolean): void {
+    for (const volume of this.all) volume.losePower(id, damage, isOlder);
   }
 
   private mountsOf(id: MachineId): Omit<Mounted, 'path'>[] {

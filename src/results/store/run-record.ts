@@ -33,6 +33,7 @@ const anomalySchema = z.object({
       answers: z.string().optional(),
       faults: z.string().optional(),
       losses: z.string().optional(),
+      staleFiles: z.array(z.string()).readonly().optional(),
       reports: z.string().optional(),
       logs: z.string().optional(),
       triggers: z.array(z.string()).readonly().optional(),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Value } from '../../core/history/events.js';
-import { NAME_STEPS } from '../../core/ports/disk-loss.js';
+import { METADATA_STEPS } from '../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, DISK_ERRORS, type Fault, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
 import { CHANGE_STAGES } from '../../core/ports/membership.js';
 import { TREASONS } from '../../core/ports/traitors.js';
@@ -63,7 +63,7 @@ const lossSchema = z.union([
     from: z.number().int().min(0).exactOptional(),
     hasGap: z.literal(true).exactOptional(),
   }),
-  z.strictObject({ node: z.string(), path: z.string(), step: z.enum(NAME_STEPS) }),
+  z.strictObject({ node: z.string(), path: z.string(), step: z.enum(METADATA_STEPS) }),
 ]);
 
 /** The operations are those of the violation, named by their `atUs`. If it has none, they are all updates. */

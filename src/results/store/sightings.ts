@@ -18,6 +18,8 @@ export const sightingSchema = failureSchema.extend({
   behind: z.array(z.string()),
   /** Those that its node had just before, in each. */
   atOnce: z.array(z.string()),
+  /** The files that its node read after a power failure had undone a rename to them, in each. */
+  staleFiles: z.array(z.string()).readonly().optional(),
   ...triggerCountsSchema.shape,
 });
 

@@ -49,8 +49,8 @@ export class GuestStory {
   private readonly messages = new Signs();
   private readonly lines = new Signs();
   private readonly latestSteps = new Map<NodeId, StoryEvent>();
-  private readonly losses: StoryEvent[] = [];
-  private readonly lossWords = new LossWords();
+  private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly lost: readonly DiskLoss[] }[] =
+    [];
   /** When the first operation or fault began. */
   private startUs: Micros | undefined;
   private readonly crashes: { readonly timeUs: Micros; readonly node: NodeId; readonly step?: StoryEvent }[] = [];
@@ -74,12 +74,7 @@ export class GuestStory {
   };
 
   readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
-    if (losses.length > 0)
-      this.losses.push({
-        timeUs,
-        isEffect: true,
-        text: `the disk of ${node} loses ${this.lossWords.describe(losses)}`,
-      });
+    if (losses.length > 0) this.losses.push({ timeUs, node, lost: losses });
   };
 
   readonly onEvent = (event: RunEvent): void => {
@@ -97,8 +92,16 @@ export class GuestStory {
   /** @param isStuck whether the violation is a lack of progress */
   tell(anomaly: Anomaly, isStuck = false, twins: readonly TwinLife[] = []): StoryEvent[] {
     const repeated = isStuck ? this.firstRepeated(provenAtUs(anomaly), twins) : [];
+    const words = new LossWords();
+    const losses = this.losses.map(
+      ({ timeUs, node, lost }): StoryEvent => ({
+        timeUs,
+        isEffect: true,
+        text: `the disk of ${node} loses ${words.describe(lost)}`,
+      }),
+    );
     return [
-      ...about('faults', [...this.crashes.flatMap(({ step }) => step ?? []), ...this.losses]),
+      ...about('faults', [...this.crashes.flatMap(({ step }) => step ?? []), ...losses]),
       ...about('signs', repeated.length > 0 ? repeated : this.lastUnusual(anomaly, twins)),
     ];
   }

@@ -52,6 +52,7 @@ export class Storyteller {
    * @param ownSteps describes the trace if its steps belong to a user's specification
    * @param guessesRoles whether the nodes' status is only a guess
    * @param ownNames the names that nodes have beside their ids
+   * @param returnsEmpty whether each removed node rejoins with an empty disk
    */
   constructor(
     private readonly shows: Failure,
@@ -59,6 +60,7 @@ export class Storyteller {
     private readonly ownSteps?: StepTeller,
     private readonly guessesRoles = false,
     private readonly ownNames: readonly (readonly [NodeId, string])[] = [],
+    private readonly returnsEmpty = false,
   ) {}
 
   observe(event: RunEvent): void {
@@ -67,7 +69,7 @@ export class Storyteller {
     if (event.kind === 'trace') {
       if (this.ownSteps) this.ownSteps.observe(event);
       else if (event.name !== 'Send' && event.name !== 'Receive' && isBuiltInStep(event)) this.trace.push(event);
-    } else if (event.kind === 'fault') this.faults.push(event);
+    } else if (event.kind === 'fault') this.faults.push(this.returnsEmpty ? withWipe(event) : event);
     else if (event.kind === 'status') this.observeStatus(event);
     else if ('process' in event) this.operations.push(event);
   }
@@ -232,4 +234,8 @@ function together(events: readonly StoryEvent[]): StoryEvent[] {
     joined.push({ timeUs, topic, text: before ? `${before.text}; ${text}` : text });
   }
   return joined;
+}
+
+function withWipe(event: FaultEvent): FaultEvent {
+  return event.fault.kind === 'remove-member' ? { ...event, fault: { ...event.fault, wipe: true } } : event;
 }

@@ -23,29 +23,36 @@ export function sumOfSightings(all: readonly Sighting[]): Sighting[] {
         beside: sum.beside.filter((name) => seen.beside.includes(name)),
         behind: sum.behind.filter((name) => seen.behind.includes(name)),
         atOnce: sum.atOnce.filter((name) => seen.atOnce.includes(name)),
+        ...(sum.staleFiles && { staleFiles: sharedStaleFiles(sum, seen) }),
       };
   }
   return sums;
 }
 
+/** The files whose rename a power failure had undone before both failures, in all their runs. */
+export function sharedStaleFiles(one: Sighting | undefined, other: Sighting | undefined): string[] {
+  return one?.staleFiles?.filter((file) => other?.staleFiles?.includes(file)) ?? [];
+}
+
 /**
  * The failure of which this one seems to be another sign: no run had it without that one, and it comes right
- * after it at the same node, or with what triggers it. A crash or an assertion is always a failure of its own.
+ * after it at the same node, or with what triggers it. Or both always follow the same undone rename.
+ * A crash or an assertion is always a failure of its own.
  *
  * @param all the candidates, the first found first
  */
 export function causeAmong(seen: Sighting, all: readonly Sighting[]): Sighting | undefined {
   if (hasOwnPlaces(seen.checker)) return undefined;
   const closenessOf = (other: Sighting): number => {
+    if (sharedStaleFiles(seen, other).length > 0) return seen.times + 2;
+    if (!seen.beside.includes(nameOf(other))) return 0;
     if (seen.atOnce.includes(nameOf(other))) return seen.times + 1;
     return seen.triggers.find(({ name }) => name === triggerOf(other, USUALLY) && cameWith(seen, name))?.closest ?? 0;
   };
   const [cause] = all
     .filter(
       (other, place) =>
-        seen.beside.includes(nameOf(other)) &&
-        (other.runs > seen.runs || (other.runs === seen.runs && place < all.indexOf(seen))) &&
-        closenessOf(other) > 0,
+        (other.runs > seen.runs || (other.runs === seen.runs && place < all.indexOf(seen))) && closenessOf(other) > 0,
     )
     .sort((left, right) => closenessOf(right) - closenessOf(left));
   return cause && (causeAmong(cause, all) ?? cause);

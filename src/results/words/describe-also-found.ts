@@ -1,7 +1,7 @@
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import { nameOf, sameFailure } from '../verdict/failure.js';
-import { type CountedFailure, sightingOf } from '../verdict/sightings.js';
+import { type CountedFailure, sharedStaleFiles, sightingOf } from '../verdict/sightings.js';
 import { neededTriggerOf } from '../verdict/triggers.js';
 
 /** What came with a failure: its trigger, and the violations that followed it in its first run. */
@@ -24,8 +24,12 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
 }
 
 /** Names a failure that is counted under another. */
-export function describeSign(sign: FoundFailure, cause: FoundFailure): string {
-  return `Counted as the same failure: ${nameOf(sign)} (${sign.checker}) in ${count(sign.runs, 'run')}. It never occurred without ${nameOf(cause)}.`;
+export function describeSign(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): string {
+  const [file] = sharedStaleFiles(sightingOf(sign, record), sightingOf(cause, record));
+  const why = file
+    ? `Both always followed a power failure that undid the rename to ${file}`
+    : `It never occurred without ${nameOf(cause)}`;
+  return `Counted as the same failure: ${nameOf(sign)} (${sign.checker}) in ${count(sign.runs, 'run')}. ${why}.`;
 }
 
 /** "To find other failures, the hunt left restart out of 12 runs." Undefined if nothing was. */

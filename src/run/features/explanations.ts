@@ -9,7 +9,7 @@ import type { RunContext } from '../run-context.js';
 export function addExplanations({ plan, hooks, recorder, logs, facts, folder }: RunContext): void {
   const { timeline } = recorder;
   const likelyCause = new LikelyCause(plan);
-  const circumstances = new Circumstances(wordsOf(plan.system, plan.systemOptions));
+  const circumstances = new Circumstances(wordsOf(plan.system, plan.systemOptions), plan.system.returnsEmpty);
   const unserving = new UnservingNodes();
   const versions = new ServerVersions();
   hooks.add({

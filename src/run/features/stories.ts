@@ -19,6 +19,7 @@ export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void
     ofSteps,
     system.guessesRoles?.(systemOptions),
     ownNamesOf(system),
+    system.returnsEmpty,
   );
   const ofGuests = hasGuests ? new GuestStory() : undefined;
   hooks.add({

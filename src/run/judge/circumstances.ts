@@ -8,7 +8,7 @@ import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js
 import type { Trigger } from '../../core/contracts/triggers.js';
 import { beganUsOf, type CompletionEvent, type ProcessId, type RunEvent } from '../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
-import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { enumerated, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
@@ -18,8 +18,8 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { asAt } from '../../core/ports/functions.js';
 import { Standstills } from '../../results/story/standstill.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
-import { LossWords } from '../../results/words/describe-disk-loss.js';
 import { describeFault } from '../../results/words/describe-fault.js';
+import { DiskDamage, type Scene } from './disk-damage.js';
 import { LastReports } from './last-reports.js';
 
 /** How many faults a sentence names at most, and the maximum length of each. */
@@ -51,14 +51,14 @@ export class Circumstances {
   /** When a killed node has crashed, and so had been started again. The run may end before that heal is recorded. */
   private readonly restartsUs = new Map<FaultSpan, Micros>();
   private readonly answers = new Map<ProcessId, Answers>();
-  private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly lost: readonly DiskLoss[] }[] =
-    [];
+  private readonly disks: DiskDamage;
   private readonly standstills = new Standstills();
   private changes = 0;
   private knownUntilUs: Micros = Number.POSITIVE_INFINITY;
   private readonly reports: LastReports;
 
-  constructor(words: NodeWords = LEADER_WORDS) {
+  constructor(words: NodeWords = LEADER_WORDS, returnsEmpty = false) {
+    this.disks = new DiskDamage(this.timeline, returnsEmpty);
     this.reports = new LastReports(words);
   }
 
@@ -78,7 +78,7 @@ export class Circumstances {
   }
 
   readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
-    if (losses.length > 0) this.losses.push({ timeUs, node, lost: losses });
+    this.disks.add({ timeUs, node, lost: losses });
   };
 
   addTo(checks: readonly CheckResult[]): CheckResult[] {
@@ -91,8 +91,11 @@ export class Circumstances {
   private told(anomaly: Anomaly, checker: string): Anomaly {
     const answers = this.whoAnswered(anomaly);
     const during = this.faultsDuring(anomaly);
-    const losses = this.lastLoss(anomaly);
-    const faults = [during, this.lastHold(anomaly, during), losses].filter(Boolean).join(' ') || undefined;
+    const scene = this.sceneOf(anomaly);
+    const [losses, staleFiles] = [this.disks.describeLoss(scene), this.disks.staleFiles(scene)];
+    const faults =
+      [during, this.lastHold(anomaly, during), this.disks.describeWipe(scene), losses].filter(Boolean).join(' ') ||
+      undefined;
     const reports = anomaly.circumstances?.reports ?? this.whatWasReported(anomaly);
     if (answers === undefined && faults === undefined && reports === undefined) return anomaly;
     const triggers = this.triggersOf(this.beforeLaterFaults(anomaly, checker), hasOwnPlaces(checker));
@@ -101,6 +104,7 @@ export class Circumstances {
       ...(reports && { reports }),
       ...(faults && { faults }),
       ...(losses && { losses }),
+      ...(staleFiles.length > 0 && { staleFiles }),
     };
     return { ...anomaly, circumstances: { ...sentences, ...(triggers.length > 0 && { triggers }) } };
   }
@@ -162,22 +166,10 @@ export class Circumstances {
       : `The answer came from ${node}; ${enumerated([...others].sort())} answered ${rest}.`;
   }
 
-  /**
-   * What disks lost in the last power failure that hit one of the anomaly's nodes, or else the node that gave the answer.
-   * Which loss matters is not known here, so it names all of that failure, and counts the other failures.
-   */
-  private lastLoss({ nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): string | undefined {
-    const before = this.losses.filter(({ timeUs }) => timeUs <= (toUs ?? Number.POSITIVE_INFINITY));
-    const own = nodes.length > 0 ? nodes : operations.map((operation) => this.nodeOf(operation));
-    const last = before.findLast(({ node }) => own.includes(node)) ?? (nodes.length > 0 ? undefined : before.at(-1));
-    if (last === undefined) return undefined;
-    const words = new LossWords();
-    const disks = before
-      .filter(({ timeUs }) => timeUs === last.timeUs)
-      .map(({ node, lost }) => `the disk of ${node} lost ${words.describe(lost)}`);
-    const others = new Set(before.map(({ timeUs }) => timeUs)).size - 1;
-    const also = others > 0 ? ` Disks also lost data in ${count(others, 'other power failure')}.` : '';
-    return `In the power failure at ${showTime(last.timeUs)}, ${disks.join('; ')}.${also}`;
+  private sceneOf({ nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): Scene {
+    const areAtFault = nodes.length > 0;
+    const own = areAtFault ? nodes : operations.flatMap((operation) => this.nodeOf(operation) ?? []);
+    return { nodes: own, areAtFault, timeUs: toUs ?? Number.POSITIVE_INFINITY };
   }
 
   /** A race may show long after its hold. The suspect is the last hold that met one of the operations, or else the last of all. */

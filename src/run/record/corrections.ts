@@ -21,6 +21,9 @@ const SDK_TOOLS = 12;
 /** The first revision in which Linux has /dev/sysgenid, hole punching, zeroed ranges and `RENAME_EXCHANGE`. */
 const NEWER_LINUX = 15;
 
+/** The first revision in which a disk journals sizes, writes old pages back, and fills up as ext4 does. */
+const EXT4 = 16;
+
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
 const CORRECTIONS: readonly Correction[] = [
   {
@@ -251,6 +254,14 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'hole punching, zeroed ranges and `RENAME_EXCHANGE`',
     affects: ({ facts, options }) => /fallocate|renameat2/.test(`${facts.refused}`) && !keepsOlderLinux(options),
   },
+  {
+    revision: EXT4,
+    what: 'what a power failure loses, and what a full disk refuses',
+    affects: ({ facts, counts, options }) =>
+      hadGuests(facts.programHash) &&
+      ('power' in counts.faults || 'disk-full' in counts.faults) &&
+      !keepsOlderDisk(options),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
@@ -277,9 +288,15 @@ export function keepsOlderLinux({ schedule }: Pick<RunOptions, 'schedule'>): boo
   return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEWER_LINUX;
 }
 
+/** The same for {@link EXT4}. */
+export function keepsOlderDisk({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
+  return schedule?.shows !== undefined && (schedule.revision ?? 1) < EXT4;
+}
+
 /** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
 export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): number {
   if (keepsOldPace(options)) return NEW_PACE - 1;
   if (predatesSdkTools(options)) return SDK_TOOLS - 1;
-  return keepsOlderLinux(options) ? NEWER_LINUX - 1 : REVISION;
+  if (keepsOlderLinux(options)) return NEWER_LINUX - 1;
+  return keepsOlderDisk(options) ? EXT4 - 1 : REVISION;
 }

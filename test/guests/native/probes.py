@@ -95,6 +95,33 @@ def reserve(when):
         print(outcome(os.write, file, bytes(2 * BLOCK)), outcome(os.write, file, b"x"))
 
 
+def full(when):
+    """Tries what needs a block, and what does not."""
+    file = os.open("kept", os.O_RDWR | os.O_CREAT)
+    if when == "first":
+        os.ftruncate(file, FAR)
+        os.posix_fallocate(file, 0, BLOCK)
+        return
+    new = os.open("new", os.O_WRONLY | os.O_CREAT)
+    print(outcome(os.ftruncate, new, 9), outcome(os.pwrite, file, b"x", 0), outcome(os.posix_fallocate, file, 0, 9))
+    print(outcome(os.write, new, b"x"), outcome(os.mkdir, "folder"), outcome(os.posix_fallocate, file, 0, FAR))
+
+
+def ages(when):
+    """Stores through a mapping twice, 50 s apart, and writes to other files. `later` reads the mapped one."""
+    if when == "later":
+        print(read("mapped").replace("\0", "."))
+        return
+    file = os.open("mapped", os.O_RDWR | os.O_CREAT)
+    os.ftruncate(file, 2)
+    mapped = mmap.mmap(file, 2)
+    mapped.write(b"a")
+    time.sleep(50)
+    mapped.write(b"b")
+    for name in "ignored", "/tmp/counters":
+        os.write(os.open(name, os.O_WRONLY | os.O_CREAT), b"x")
+
+
 def holes(when):
     """Zeroes parts of a file, and swaps it with a folder. `later` only looks."""
     if when != "later":

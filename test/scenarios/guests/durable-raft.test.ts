@@ -14,7 +14,7 @@ const catalogue = await loadCatalogue('.');
 
 const TOLD = {
   'no-fsync':
-    /lose power; the disk of n0 loses the unsynced bytes 15 to 278 of log .*although its log had earlier reached index/,
+    /lose power; the disk of n0 loses the unsynced bytes 15 to 278 of .assay.data.log .*although its log had earlier reached index/,
   'no-folder-sync': /power; the disk of n\d loses the (creation of|rename to) .*VoteOnce/,
   'two-writes': /(syncs|writes to|creates|renames a file to) .*loses power.*vote_granted true.*VoteOnce/,
 };

@@ -76,6 +76,24 @@ describe('rules that a hunt has seen broken', () => {
     expect(groupsAt(['n1', 0], ['n1', 9], ['n2', 10], ['n1', 2e6])).toEqual([['Rule0', 'Rule1'], ['Rule2'], ['Rule3']]);
   });
 
+  it('are one if each follows the same undone rename of a file that was read, unless a wipe came between', () => {
+    const run = (kind: string, use: 'read' | 'stat', fault: Fault = KILL) => {
+      const circumstances = new Circumstances(undefined, true);
+      const loss = { path: '/db', step: 'rename', ageUs: 1, isCommitted: false, uses: new Set([use]) } as const;
+      circumstances.onDiskLoss(1, 'n1', [{ kind: 'metadata', ...loss }]);
+      for (const phase of ['inject', 'heal'] as const)
+        circumstances.observe({ ...FAULT, id: 0, nemesis: '', fault, phase, timeUs: 1e6 });
+      return {
+        verdict: 'invalid',
+        checks: circumstances.addTo(runWith([[], kind]).checks as CheckResult[]),
+      } as RunRecord;
+    };
+    const wiped = run('D', 'read', { kind: 'remove-member', nodes: ['n1'], wipe: false });
+    expect(groupsOf(run('A', 'read'), run('B', 'read'), run('C', 'stat'), wiped)).toEqual([['A', 'B'], ['C'], ['D']]);
+    expect(groupsOf(run('A', 'read'), run('B', 'read'), run('B', 'stat'))).toEqual([['A'], ['B']]);
+    expect(wiped.checks[0]?.anomalies[0]?.circumstances?.faults).toMatch(/n1 rejoined with a wiped disk.$/);
+  });
+
   it('are two as soon as a run has one without the other', () => {
     expect(groupsOf(FORGETS, runWith([KILL, 'TermFell']), runWith([CUT, 'ElectionSafety']))).toEqual([
       ['TermFell', 'VoteOnce'],

@@ -81,7 +81,13 @@ function told(events: readonly RunEvent[], checker: string, hasWitness = false) 
     teller.observe(event);
     circumstances.observe(event);
     if (event.kind !== 'fault' || event.phase !== 'inject' || event.fault.kind !== 'power') continue;
-    const rename = { kind: 'name', step: 'rename', path: '/data/snapshot', ageUs: SECOND, isCommitted: false } as const;
+    const rename = {
+      kind: 'metadata',
+      step: 'rename',
+      path: '/data/snapshot',
+      ageUs: SECOND,
+      isCommitted: false,
+    } as const;
     for (const each of [witness, circumstances]) each.onDiskLoss(event.timeUs, 'n1', [rename]);
   }
   const anomalies = [{ kind: 'r', title: 'it fails', story: [], operations: [], fromUs: 90e6, toUs: 100e6 }];

@@ -12,8 +12,10 @@ export interface FileChange {
   readonly offset: number;
   readonly bytes?: Uint8Array;
   readonly holeEnd?: number;
-  /** When a guest's call made it, if that is known. Only `assay debug` reads it. */
+  /** When a guest's call made it, if that is known. */
   readonly timeUs?: Micros;
+  /** Whether it came in the same tick of the kernel's clock as the change before, so that the file's time stays. */
+  readonly keepsTime?: boolean;
 }
 
 export type FileWrite = FileChange & { readonly bytes: Uint8Array };
@@ -48,13 +50,25 @@ export function sizeAfter({ offset, bytes, holeEnd }: FileChange, size: number):
   return bytes ? Math.max(size, offset + bytes.length) : offset;
 }
 
+export function isResize({ bytes, holeEnd }: FileChange): boolean {
+  return !bytes && !holeEnd;
+}
+
 /** The offset up to which a change replaces the file's bytes. */
 export function endOf({ offset, bytes, holeEnd }: Omit<FileChange, 'number'>): number {
   return bytes ? offset + bytes.length : (holeEnd ?? Number.POSITIVE_INFINITY);
 }
 
 /** The part of a write that lies between two offsets, as a list of one write or none. */
-export function partOf({ number, offset, bytes }: FileChange, from: number, to: number): FileWrite[] {
+export function partOf(write: FileChange, from: number, to: number): FileWrite[] {
+  const { offset, bytes } = write;
   const [start, end] = [Math.max(from, offset), Math.min(to, offset + (bytes?.length ?? 0))];
-  return bytes && start < end ? [{ number, offset: start, bytes: bytes.subarray(start - offset, end - offset) }] : [];
+  return bytes && start < end ? [{ ...write, offset: start, bytes: bytes.subarray(start - offset, end - offset) }] : [];
+}
+
+/** Splits a write at the multiples of a unit. */
+export function piecesOf(write: FileWrite, unit: number): FileWrite[] {
+  const first = Math.floor(write.offset / unit);
+  const length = Math.ceil((write.offset + write.bytes.length) / unit) - first;
+  return Array.from({ length }, (_, at) => partOf(write, (first + at) * unit, (first + at + 1) * unit)).flat();
 }

@@ -2,11 +2,12 @@ import { posix } from 'node:path';
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import { type AimedLoss, type DiskLoss, lossOfFile } from '../../../core/ports/disk-loss.js';
+import { type AimedLoss, type DiskLoss, lossOfFile, WRITEBACK_US } from '../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
+import { countBefore, isCommitted, journalEndOf } from './power/journal.js';
 
 /** What was lost in a power failure. */
 export interface Losses {
@@ -105,17 +106,30 @@ export class FileSystem {
    * Simulates a power failure. Call it after the process has died.
    *
    * @param aimed what to lose, as far as the damage allows that. The losses that a seed gave, give the same again with it.
+   * @param isOlder see `SimDisk.isOlder`
    */
-  losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros, aimed?: readonly AimedLoss[]): Losses {
+  losePower(
+    damage: readonly PowerDamage[],
+    random: Random,
+    nowUs: Micros,
+    aimed?: readonly AimedLoss[],
+    isOlder = false,
+  ): Losses {
     const { names } = this;
     const before = this.files();
-    const someAfter = (least: number) =>
-      damage.includes(ALL_UNSYNCED) ? least : random.pick([least, random.int(least, names.length)]);
-    const least = damage.includes('names') ? 0 : damage.includes('recent-names') ? names.committed(nowUs) : undefined;
-    const drawn = least === undefined ? names.length : someAfter(least);
-    const each = names.keep(aimed && least !== undefined ? names.countBefore(aimed, least) : drawn, nowUs);
+    const count = this.survivingNames(damage, random, nowUs, aimed);
+    const bounds = names.boundsAt(count);
+    const each = names.keep(count, nowUs);
     const kept = new Map(this.files().map(([path, file]) => [file, path]));
     let bytes = before.reduce((sum, [, file]) => sum + (kept.has(file) ? 0 : file.current.size), 0);
+    let journalEnd: number | undefined;
+    if (!isOlder && !damage.includes('names') && !damage.includes('appends')) {
+      for (const file of kept.keys()) file.writeBack(nowUs - WRITEBACK_US);
+      journalEnd = journalEndOf(kept, bounds, nowUs, (changes) => {
+        if (aimed) return countBefore(changes, aimed);
+        return damage.includes(ALL_UNSYNCED) ? 0 : random.fork('journal').int(0, changes.length);
+      });
+    }
     const unsynced = new Set([...kept].flatMap(([file, path]) => (file.isSynced ? [] : path)));
     const aimOf = (path: string) => {
       // A loss moves to a file with other numbers only if its own has nothing to lose.
@@ -123,12 +137,32 @@ export class FileSystem {
       const loss = lossOfFile(free, { path, bytes: 0 });
       return loss && 'bytes' in loss ? loss : { bytes: 0 };
     };
+    const reshaped: [number: number, DiskLoss][] = [];
     for (const [file, path] of kept) {
-      const lost = file.losePower(damage, random, aimed && aimOf(path));
+      const { reshapings } = file;
+      const { lost, undone } = file.losePower(damage, random, journalEnd, aimed && aimOf(path));
       bytes += lost.bytes;
-      if (lost.bytes > 0) each.push({ kind: 'bytes', path, ...lost });
+      if (lost.bytes > 0) each.push({ kind: 'bytes', path, ...lost, uses: file.watch() });
+      for (const change of reshapings.filter(({ number }) => undone.has(number))) {
+        const when = { ageUs: nowUs - change.timeUs, isCommitted: isCommitted(change, bounds, nowUs) };
+        reshaped.push([change.number, { kind: 'metadata', path, step: change.step, ...when, uses: file.watch() }]);
+      }
     }
-    return { bytes, each };
+    return { bytes, each: [...each, ...reshaped.sort(([left], [right]) => left - right).map(([, loss]) => loss)] };
+  }
+
+  /** How many of the unsynced changes of names survive a power failure. */
+  private survivingNames(
+    damage: readonly PowerDamage[],
+    random: Random,
+    nowUs: Micros,
+    aimed?: readonly AimedLoss[],
+  ): number {
+    const { names } = this;
+    if (!damage.includes('names') && !damage.includes('recent-names')) return names.length;
+    const least = damage.includes('names') ? 0 : names.committed(nowUs);
+    const drawn = damage.includes(ALL_UNSYNCED) ? least : random.pick([least, random.int(least, names.length)]);
+    return aimed ? names.countBefore(aimed, least) : drawn;
   }
 
   /**

@@ -1,13 +1,14 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import type { AimedBytes, LostBytes } from '../../../core/ports/disk-loss.js';
+import type { AimedBytes, FileUse, MetadataStep } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { SyncScope } from '../../../core/ports/files.js';
 import type { Attributes } from './attributes.js';
 import { BLOCK, Bytes, blockEnd, blockStart } from './bytes.js';
-import { type Append, apply, endOf, type FileChange, partOf, sizeAfter, withOffsets } from './file-change.js';
-import { keepSurvivors, nearestSurvivors } from './surviving-writes.js';
+import { type Append, apply, endOf, type FileChange, partOf, piecesOf, sizeAfter, withOffsets } from './file-change.js';
+import type { Outcome } from './power/outcome.js';
+import { keepSurvivors, nearestSurvivors } from './power/surviving-writes.js';
 
 /** Damage to a stored file. */
 export interface FlippedBit {
@@ -15,6 +16,13 @@ export interface FlippedBit {
   readonly detail: string;
   /** Restores the bit, as restoring a backup would. */
   restore(): void;
+}
+
+/** A change of a file that goes into the journal at once. */
+export interface Reshaping {
+  readonly number: number;
+  readonly step: MetadataStep;
+  readonly timeUs: Micros;
 }
 
 /** A file in two versions: what processes see, and what is durable on the disk. */
@@ -29,8 +37,11 @@ export class File {
   /** The sequence number of the last rename with which this file replaced another. */
   replacedAt = 0;
   flippedBits = 0;
+  /** What programs have done with it since a power failure damaged it. Absent once they have read or emptied it. */
+  private uses: Set<FileUse> | undefined;
   /** The sequence number of the last change before a call of `sync_file_range`. */
   private flushedUpTo = 0;
+  private allocatedEnds: number[] = [];
   private unsynced: (FileChange | Append)[] = [];
   /** The offsets of the blocks that count as clean although the disk lacks their content. */
   private readonly staleBlocks = new Set<number>();
@@ -48,11 +59,41 @@ export class File {
     return withOffsets(this.unsynced, this.durable);
   }
 
+  /** Its unsynced holes and changes of size. */
+  get reshapings(): Reshaping[] {
+    // Appends stay unencoded.
+    if (this.unsynced.every((change) => 'appended' in change)) return [];
+    let { size } = this.durable;
+    return this.unsyncedChanges.flatMap((change): Reshaping[] => {
+      const [before, { number, bytes, holeEnd, timeUs = 0 }] = [size, change];
+      size = sizeAfter(change, size);
+      if (holeEnd) return [{ number, timeUs, step: 'punch' }];
+      const isNew = size !== before || size !== this.durable.size;
+      return bytes || !isNew ? [] : [{ number, timeUs, step: size < before ? 'truncate' : 'extend' }];
+    });
+  }
+
+  get isWatched(): boolean {
+    return this.uses !== undefined;
+  }
+
+  /** Returns a set that gets the later uses of the file. */
+  watch(): ReadonlySet<FileUse> {
+    this.uses ??= new Set();
+    return this.uses;
+  }
+
+  noteUse(use: FileUse): void {
+    this.uses?.add(use);
+    if (use === 'read') this.uses = undefined;
+  }
+
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   change(change: FileChange): () => void {
     const { current } = this;
     const restore = current.save(change.offset, endOf(change));
     apply(current, change);
+    if (change.offset === 0 && current.size === 0) this.uses = undefined;
     const changes = [change, ...this.dirtyAgain(change)];
     this.unsynced.push(...changes);
     return () => {
@@ -75,6 +116,11 @@ export class File {
     };
   }
 
+  /** Records where a call of `fallocate` has ended. ext4 journals the size up to there. */
+  noteAllocation(end: number): void {
+    this.allocatedEnds = [...this.allocatedEnds, end].filter((at) => at > this.durable.size && at < this.current.size);
+  }
+
   /** Makes the changes up to this number durable. */
   sync(upTo: number): void {
     let count = 0;
@@ -86,21 +132,55 @@ export class File {
     this.unsynced = this.unsynced.slice(count);
   }
 
+  /** Makes the changes up to this time durable. */
+  writeBack(untilUs: Micros): void {
+    this.sync(this.unsynced.findLast((change) => 'timeUs' in change && change.timeUs <= untilUs)?.number ?? 0);
+  }
+
   /**
    * Makes the changes up to this number durable, as far as the scope covers them.
    *
+   * @param isOlder see `SimDisk.isOlder`
    * @returns the number of the last change that the journal must commit for that (`ext4_sync_file`). An overwrite
    *   changes only the file's time, which a sync of data does not wait for.
    */
-  syncScope(upTo: number, { dataOnly, range }: SyncScope): number {
+  syncScope(upTo: number, { dataOnly, range }: SyncScope, isOlder: boolean): number {
     const { durable, unsynced } = this;
     const due = unsynced.filter(({ number }) => number <= upTo);
     const [size, allocated] = [durable.size, blockEnd(durable.writtenSize)];
-    if (range) this.syncBlocks(due, blockStart(range.offset), blockEnd(range.offset + range.length));
+    const [from, to] = range
+      ? [blockStart(range.offset), blockEnd(range.offset + range.length)]
+      : [0, Number.POSITIVE_INFINITY];
+    const growth = isOlder ? 0 : this.lastGrowth(due, from, to);
+    if (range) this.syncBlocks(due, from, to);
     else this.sync(upTo);
-    // Blocks are allocated when they are written back, which is now.
-    if (durable.size > size || durable.writtenSize > allocated) return upTo;
-    return due.findLast((change) => !dataOnly || !('bytes' in change))?.number ?? 0;
+    if (isOlder && (durable.size > size || durable.writtenSize > allocated)) return upTo;
+    return Math.max(
+      growth,
+      due.findLast((change) => !('bytes' in change) || !(dataOnly || change.keepsTime))?.number ?? 0,
+    );
+  }
+
+  /** The number of the last of these changes that gives the file a new block or a larger size within a range, or 0. */
+  private lastGrowth(changes: readonly (FileChange | Append)[], from: number, to: number): number {
+    const { durable } = this;
+    const written = new Set<number>();
+    const freed: FileChange[] = [];
+    const isNew = (block: number) =>
+      !written.has(block) && (!durable.isUsed(block) || freed.some((cut) => cut.offset <= block && block < endOf(cut)));
+    let [size, last] = [durable.size, 0];
+    for (const change of withOffsets(changes, durable)) {
+      if (!change.bytes) {
+        freed.push(change);
+        for (const block of written) if (change.offset <= block && block < endOf(change)) written.delete(block);
+      }
+      for (const piece of partOf(change, from, to).flatMap((part) => piecesOf(part, BLOCK))) {
+        if (endOf(piece) > size || isNew(blockStart(piece.offset))) last = change.number;
+        written.add(blockStart(piece.offset));
+      }
+      size = sizeAfter(change, size);
+    }
+    return last;
   }
 
   /** @param due the first of the unsynced changes */
@@ -130,19 +210,19 @@ export class File {
     const later = this.unsynced.slice(due.length);
     let { size } = this.durable;
     const sizes = withOffsets(due, this.durable).map((change) => {
-      const { number, offset, bytes } = change;
+      const { offset, bytes, ...when } = change;
       for (let at = blockStart(offset); bytes && at < offset + bytes.length; at += BLOCK) this.staleBlocks.add(at);
       size = sizeAfter(change, size);
-      return change.holeEnd ? change : { number, offset: size };
+      return change.holeEnd ? change : { ...when, offset: size };
     });
     this.unsynced = [...sizes, ...later, ...later.flatMap((each) => ('bytes' in each ? this.dirtyAgain(each) : []))];
   }
 
   /** A write into a stale block makes all of it dirty again. Returns the writes of these blocks. */
-  private dirtyAgain({ number, offset, bytes }: FileChange): FileChange[] {
+  private dirtyAgain({ offset, bytes, ...when }: FileChange): FileChange[] {
     const writes: FileChange[] = [];
     for (let at = blockStart(offset); this.staleBlocks.size > 0 && bytes && at < offset + bytes.length; at += BLOCK) {
-      if (this.staleBlocks.delete(at)) writes.push({ number, offset: at, bytes: this.current.read(at, BLOCK) });
+      if (this.staleBlocks.delete(at)) writes.push({ ...when, offset: at, bytes: this.current.read(at, BLOCK) });
     }
     return writes;
   }
@@ -172,21 +252,28 @@ export class File {
   }
 
   /** Simulates a power failure, which loses some of the unsynced changes. */
-  losePower(damage: readonly PowerDamage[], random: Random, aimed?: AimedBytes): LostBytes {
+  losePower(
+    damage: readonly PowerDamage[],
+    random: Random,
+    journalEnd: number | undefined,
+    aimed?: AimedBytes,
+  ): Outcome {
     const file = {
       durable: this.durable,
       unsynced: this.unsynced,
       replacedAt: this.replacedAt,
       flushedUpTo: this.flushedUpTo,
+      allocatedEnds: this.allocatedEnds,
+      journalEnd,
     };
-    const { durable, lost } =
-      aimed && !this.isSynced
-        ? nearestSurvivors(file, damage, random, aimed)
-        : { durable: file.durable, lost: keepSurvivors(file, damage, random) };
+    const outcome =
+      aimed && !this.isSynced ? nearestSurvivors(file, damage, random, aimed) : keepSurvivors(file, damage, random);
+    const { durable } = outcome.file;
     this.durable = durable;
     this.unsynced = [];
+    this.allocatedEnds = [];
     this.staleBlocks.clear();
     this.current = durable.copy();
-    return lost;
+    return outcome;
   }
 }

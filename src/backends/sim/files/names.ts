@@ -1,7 +1,8 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import { type AimedLoss, COMMIT_US, type DiskLoss, lossOfFile, type NameStep } from '../../../core/ports/disk-loss.js';
+import { type AimedLoss, COMMIT_US, type DiskLoss, type NameStep } from '../../../core/ports/disk-loss.js';
 import type { Attributes } from './attributes.js';
 import type { File } from './file.js';
+import { countBefore, type JournalBounds } from './power/journal.js';
 
 export type Inode = File | Folder;
 
@@ -105,12 +106,19 @@ export class UnsyncedNames {
 
   /** How many changes to keep, and at least `least`, so that the latest ones that are like the aimed ones are lost. */
   countBefore(aimed: readonly AimedLoss[], least: number): number {
-    let count = this.changes.length;
-    for (const loss of aimed.toReversed()) {
-      const place = this.changes.slice(0, count).findLastIndex(({ call }) => call && lossOfFile([call], loss));
-      if (place >= least) count = place;
-    }
-    return count;
+    return countBefore(
+      this.changes.map(({ call }) => call),
+      aimed,
+      least,
+    );
+  }
+
+  /** Where the stored journal may end if it has the first `count` of these changes. */
+  boundsAt(count: number): JournalBounds {
+    return {
+      least: Math.max(this.journaled, this.changes[count - 1]?.number ?? 0),
+      most: (this.changes[count]?.number ?? Number.POSITIVE_INFINITY) - 1,
+    };
   }
 
   /** Makes the first `count` changes durable, and rolls back the rest. */
@@ -121,10 +129,13 @@ export class UnsyncedNames {
     for (const { folder } of changes.slice(count).flatMap(({ namings }) => namings)) {
       folder.current = new Map(folder.durable);
     }
-    return changes.flatMap(({ call }, at): DiskLoss[] => {
+    return changes.flatMap(({ call, namings }, at): DiskLoss[] => {
       if (at < count || call === undefined) return [];
       const { step, path, timeUs } = call;
-      return [{ kind: 'name', step, path, ageUs: nowUs - timeUs, isCommitted: at < committed }];
+      const { folder, name } = namings.at(-1) as Naming;
+      const left = folder.current.get(name);
+      const watched = left?.kind === 'file' && { uses: left.watch() };
+      return [{ kind: 'metadata', step, path, ageUs: nowUs - timeUs, isCommitted: at < committed, ...watched }];
     });
   }
 }

@@ -6,7 +6,7 @@ import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
 import type { ProcessTime } from '../process-time.js';
 import type { Attributes } from './attributes.js';
-import { BLOCK, blockEnd, blockStart } from './bytes.js';
+import { BLOCK, type Bytes, blockEnd, blockStart } from './bytes.js';
 import type { FailingCall } from './failing-call.js';
 import { File } from './file.js';
 import type { FileChange } from './file-change.js';
@@ -22,6 +22,9 @@ const SLOW_AHEAD_US = 1_000_000;
 
 /** How long a call that changes a file or a name takes. A crash can fall between two of them. */
 const CHANGE_US = 10;
+
+/** A file's time advances in steps of this length, on a kernel with 250 ticks a second. */
+const TICK_US = 4000;
 
 const OUTLET_US = 2;
 
@@ -76,6 +79,10 @@ export class ProcessFiles implements Files {
     return { isFull: faults.full > 0, isUnreadable: faults.unreadable > 0, mayFailWrite };
   }
 
+  get isDiskOlder(): boolean {
+    return this.context.disk.isOlder;
+  }
+
   /** Call it if the process has met one of the {@link faults} or a flipped bit in a call that did not come here. */
   meetFault(): void {
     this.context.disk.wasFaultMet = true;
@@ -99,7 +106,9 @@ export class ProcessFiles implements Files {
   }
 
   stat(path: string): FileStatus {
-    return statusOf(this.context.disk.system.find(path));
+    const inode = this.context.disk.system.find(path);
+    if (inode.kind === 'file') inode.noteUse('stat');
+    return statusOf(inode);
   }
 
   list(path: string): string[] {
@@ -178,7 +187,8 @@ export class ProcessFiles implements Files {
   /** @returns the number of the change */
   private name(step: NameStep, path: string, namings: readonly Naming[]): number {
     const { disk, time, onStep, isFinal } = this.context;
-    if (step === 'create' && disk.faults.full > 0) {
+    // A new folder needs a block. An empty file does not.
+    if (step === 'create' && disk.faults.full > 0 && (disk.isOlder || namings[0]?.inode?.kind === 'folder')) {
       this.meetFault();
       throw new SystemError('ENOSPC');
     }
@@ -219,11 +229,12 @@ export class Opened implements OpenFile {
     const { disk } = this.context;
     disk.wasFaultMet ||= disk.faults.unreadable + file.flippedBits > 0;
     if (disk.faults.unreadable > 0) throw new SystemError('EIO');
+    file.noteUse('read');
     return file.current.read(offset, length);
   }
 
   write(offset: number, bytes: Uint8Array): number {
-    const { size } = this.file(offset).current;
+    const { current } = this.file(offset);
     if (bytes.length === 0) return 0;
     const { outlet } = this;
     if (outlet) {
@@ -235,7 +246,7 @@ export class Opened implements OpenFile {
     }
     const failing = this.context.disk.failingCall?.count('write');
     if (failing) throw this.fail(failing);
-    const length = Math.min(bytes.length, this.mostBytes(size) - offset);
+    const length = this.roomUpTo(current, offset, offset + bytes.length) - offset;
     // A short write tells of a full disk too.
     const error = length < bytes.length && this.noRoom();
     if (length <= 0) throw error;
@@ -246,19 +257,23 @@ export class Opened implements OpenFile {
   /**
    * Records what the process has written through a memory mapping. The write has already happened, so it stays even if
    * the process is killed at once.
+   *
+   * @param earlierUs the latest time at which it can have happened, if no call of the process has brought it to light
    */
-  absorb(offset: number, bytes: Uint8Array): void {
+  absorb(offset: number, bytes: Uint8Array, earlierUs?: Micros): void {
     const { disk, time, onStep } = this.context;
     const file = this.file(offset);
     const inside = Uint8Array.prototype.slice.call(bytes, 0, Math.max(0, file.current.size - offset));
-    file.change({ number: disk.system.nextNumber(), offset, bytes: inside });
-    time.defer(() => onStep('write', this.path));
+    file.change({ number: disk.system.nextNumber(), offset, bytes: inside, timeUs: earlierUs ?? time.reachedUs });
+    if (earlierUs === undefined) time.defer(() => onStep('write', this.path));
   }
 
   /** Sets the mode, the times and the reserved room. They are durable at once. */
   setAttributes(mode: number, attributes: Attributes): void {
     const { inode } = this;
     const before = { mode: inode.mode, attributes: inode.attributes };
+    if (inode.kind === 'file' && attributes.reserved > (before.attributes?.reserved ?? 0))
+      inode.noteAllocation(attributes.reserved);
     inode.mode = mode;
     inode.attributes = attributes;
     if (!this.context.isFinal) this.context.time.undoIfKilled(() => Object.assign(inode, before));
@@ -267,13 +282,20 @@ export class Opened implements OpenFile {
   /** Frees the whole blocks of a range, and writes zeros to the parts of blocks at its ends. That needs no room. */
   zero(offset: number, length: number): void {
     const { current } = this.file(offset);
+    if (offset >= current.size) return;
     const end = offset + length;
+    if (this.context.disk.isOlder) {
+      const count = Math.min(end, current.writtenSize) - offset;
+      if (count > 0) this.change('write', { offset, bytes: new Uint8Array(count) });
+      return;
+    }
     const holeStart = Math.min(end, blockEnd(offset));
     const holeEnd = Math.max(holeStart, blockStart(end));
     const writeZeros = (from: number, to: number) => {
       const count = Math.min(to, current.size) - from;
       if (count > 0 && current.isUsed(from)) this.change('write', { offset: from, bytes: new Uint8Array(count) });
     };
+    this.file(offset).noteAllocation(end);
     writeZeros(offset, holeStart);
     writeZeros(holeEnd, end);
     if (holeStart < holeEnd) this.change('write', { offset: holeStart, holeEnd });
@@ -282,8 +304,18 @@ export class Opened implements OpenFile {
   truncate(size: number): void {
     const { current } = this.file(size);
     if (this.outlet?.offDisk) this.outlet.offDisk.size = size;
-    else if (size > this.mostBytes(current.size)) throw this.noRoom();
+    else if (size > MAX_FILE_BYTES) throw new SystemError('EFBIG');
+    else if (this.context.disk.isOlder && size > this.roomUpTo(current, 0, size)) throw this.noRoom();
     else this.change('truncate', { offset: size });
+  }
+
+  allocate(size: number): void {
+    const file = this.file(size);
+    if (size > this.roomUpTo(file.current, 0, size)) throw this.noRoom();
+    if (size > this.stat().size) this.truncate(size);
+    file.noteAllocation(size);
+    const { attributes = { accessed: 0n, modified: 0n, changed: 0n, reserved: 0 } } = file;
+    file.attributes = { ...attributes, reserved: Math.max(attributes.reserved, size) };
   }
 
   sync(scope: SyncScope = {}): void {
@@ -330,7 +362,7 @@ export class Opened implements OpenFile {
     return () => {
       const { names } = context.disk.system;
       if (inode.kind === 'file') {
-        names.commit(inode.syncScope(upTo, scope));
+        names.commit(inode.syncScope(upTo, scope, context.disk.isOlder));
         names.commitNamesOf(inode, upTo, scope.dataOnly);
       } else {
         names.commit(upTo);
@@ -343,18 +375,24 @@ export class Opened implements OpenFile {
   private change(step: DiskStep, change: Omit<FileChange, 'number'>): void {
     const { disk, time, wallUs, onStep, isFinal } = this.context;
     const file = this.file(change.offset);
+    const lastTick = Math.floor(file.modifiedUs / TICK_US);
     file.modifiedUs = wallUs();
+    const keepsTime = !disk.isOlder && Math.floor(file.modifiedUs / TICK_US) === lastTick;
     time.spend(CHANGE_US);
     if (this.context.exceedsLimit?.(file.current.usedBytes)) return;
     disk.observer?.beforeChange(file, change, time);
-    const undo = file.change({ ...change, number: disk.system.nextNumber(), timeUs: time.reachedUs });
+    const undo = file.change({ ...change, number: disk.system.nextNumber(), timeUs: time.reachedUs, keepsTime });
     time.defer(() => onStep(step, this.path, change.bytes), isFinal ? undefined : undo);
   }
 
-  /** The size up to which a file may grow. On a full disk, a file can still fill its last block and its reserved room. */
-  private mostBytes(size: number): number {
-    const reserved = this.inode.attributes?.reserved ?? 0;
-    return this.context.disk.faults.full > 0 ? blockEnd(Math.max(size, reserved)) : MAX_FILE_BYTES;
+  /** How far a range of the file can be written. On a full disk, that is as far as it has blocks or reserved room. */
+  private roomUpTo(content: Bytes, from: number, to: number): number {
+    const { faults, isOlder } = this.context.disk;
+    if (faults.full === 0) return Math.min(to, MAX_FILE_BYTES);
+    const reserved = Math.max(this.inode.attributes?.reserved ?? 0, isOlder ? content.size : 0);
+    let end = Math.max(blockStart(from), blockEnd(reserved));
+    while (end < to && content.isUsed(end)) end += BLOCK;
+    return Math.min(to, end);
   }
 
   private noRoom(): SystemError {

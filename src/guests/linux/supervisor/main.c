@@ -26,6 +26,7 @@ static void forget_command(void) {
 
 static void start(const StartOrder *order) {
   is_older_linux = order->is_older_linux;
+  is_older_disk = order->is_older_disk;
   create_clock(vdso);
   finish_root();
   MUST(sethostname(order->host_name, strlen(order->host_name)));
@@ -53,6 +54,7 @@ static void spawn(const SpawnOrder *order) {
 }
 
 static void begin_turn(const TurnOrder *turn) {
+  date_stores(turn->now_us * MICROSECOND);
   advance_to(turn->now_us * MICROSECOND);
   clock_page->wall_offset = turn->wall_offset_us * MICROSECOND;
   disk_faults = (DiskFaults){turn->is_disk_full, turn->is_disk_unreadable, turn->may_fail_write, false};
@@ -119,7 +121,7 @@ static void carry_out(const Order *order) {
     case TURN:
       return begin_turn(&order->turn);
     case LAST_LOOK:
-      report_all_stores();
+      report_all_stores(true);
       report_segments();
       return (void)TELL(Buried, .last_pid = last_id);
     case STOP_AT:

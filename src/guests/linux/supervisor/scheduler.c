@@ -247,7 +247,7 @@ static void mourn(const Thread *thread) {
   if (!thread->owns_process) return;
   int code = WIFEXITED(process->status) ? WEXITSTATUS(process->status) : 128 + WTERMSIG(process->status);
   // Another machine may go on with what a job has stored through a mapping.
-  if (process->is_spawned && has_volumes()) report_all_stores();
+  if (process->is_spawned && has_volumes()) report_all_stores(false);
   if (process->is_spawned) TELL(SpawnEnded, .program = process->origin, .code = code);
   if (process->origin && !has_survivors(process->origin)) close_standard_streams(process->origin);
   drop_timers(process->id, true);

@@ -40,6 +40,8 @@ export const ORDERS = {
     content: 'bytes',
     isUnbuffered: 'flag',
     isDamaged: 'flag',
+    /** Whether to report `fileUsed`. */
+    isWatched: 'flag',
     ...ATTRIBUTES,
   },
   putLink: { path: 'text', earlierPath: 'text' },
@@ -66,6 +68,7 @@ export const ORDERS = {
     isThrifty: 'flag',
     skipsIdleWakeups: 'flag',
     isOlderLinux: 'flag',
+    isOlderDisk: 'flag',
     pinsHost: 'flag',
     /** Whether to report `usedFile`. It changes no event. */
     reportsUses: 'flag',
@@ -269,6 +272,8 @@ export const NOTICES = {
   socketReceive: { socket: 'number', flags: 'number' },
   /** The program has read this many of the bytes that had arrived. */
   socketRead: { socket: 'number', count: 'number' },
+  /** A watched file was read or mapped, or else its status was asked for. It changes no event. */
+  fileUsed: { file: 'number', isRead: 'flag' },
 } as const satisfies Definitions;
 
 /** From the supervisor, with an effect that the rest of the world can see. */
@@ -291,7 +296,7 @@ export const EFFECTS = {
   /** A hole or a zeroed range. The size stays. */
   fileZero: { file: 'number', offset: 'number', length: 'number' },
   /** Bytes that were stored through a mapping. */
-  fileStored: { file: 'number', offset: 'number', bytes: 'bytes' },
+  fileStored: { isOfEarlierTurn: 'flag', file: 'number', offset: 'number', bytes: 'bytes' },
   /** The file 0 stands for all files, and the length 0 for a whole file. Each is followed by one `synced`. */
   fileSync: { file: 'number', thread: 'number', isDataOnly: 'flag', offset: 'number', length: 'number' },
 } as const satisfies Definitions;

@@ -98,8 +98,7 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
     fd_allocate(fd, offset, length) {
       const { file, rights } = fileOf(fd);
       if (!(rights & RIGHT.write)) throw new CallError('EBADF');
-      const size = checked(checked(offset) + checked(length));
-      if (size > file.stat().size) file.truncate(size);
+      file.allocate(checked(checked(offset) + checked(length)));
     },
     fd_filestat_set_size(fd, size) {
       const open = descriptors.get(fd);

@@ -32,7 +32,7 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${unusualPart(failure.unusual)}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found the failure' : 'before shrinking'}</a>`}.</p>`}
-${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure))}`;
+${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure, record))}`;
 }
 
 function replayPart(command: string): Markup {
@@ -40,7 +40,7 @@ function replayPart(command: string): Markup {
   return isShort ? html`<code class="pick">${commandWords(command)}</code>` : foldedCommand('repeat this run', command);
 }
 
-function signPart(sign: FoundFailure, cause: FoundFailure): Markup {
+function signPart(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): Markup {
   const runId = sign.smallest?.runId;
-  return html`<p>${describeSign(sign, cause)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportOf(runId)}">Open its report</a>.`}</p>`;
+  return html`<p>${describeSign(sign, cause, record)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportOf(runId)}">Open its report</a>.`}</p>`;
 }

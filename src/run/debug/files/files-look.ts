@@ -4,7 +4,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { printable } from '../../../core/kernel/printable.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import type { DiskLoss, NameStep } from '../../../core/ports/disk-loss.js';
+import type { DiskLoss, MetadataStep } from '../../../core/ports/disk-loss.js';
 import type { Look } from '../look.js';
 import { atFlag } from '../moment.js';
 import { type CutWrite, cutWrites } from './cut-writes.js';
@@ -30,7 +30,14 @@ const WRITES_AT_CUT = 4;
 
 const INDEX_FILE = 'index.txt';
 
-const NAME_STEPS: Readonly<Record<NameStep, string>> = { create: 'creation', remove: 'removal', rename: 'new name' };
+const STEPS: Readonly<Record<MetadataStep, string>> = {
+  create: 'creation',
+  remove: 'removal',
+  rename: 'new name',
+  truncate: 'truncation',
+  extend: 'extension',
+  punch: 'new hole',
+};
 
 interface PowerFailure {
   readonly node: NodeId;
@@ -139,7 +146,7 @@ function describeUnsynced({ entries, unsyncedNames }: DiskCopy, isWhole: boolean
 }
 
 function describeName({ step, path, pathNow }: UnsyncedName): string {
-  const its = `its ${NAME_STEPS[step]}`;
+  const its = `its ${STEPS[step]}`;
   if (step === 'remove' || pathNow === path) return `${path}: ${its} is unsynced in its folder`;
   if (pathNow === undefined) return `${path} (since removed or replaced): ${its} is unsynced in its folder`;
   return `${pathNow}: ${step === 'create' ? 'its creation as' : 'its earlier name'} ${path} is unsynced`;
@@ -147,7 +154,7 @@ function describeName({ step, path, pathNow }: UnsyncedName): string {
 
 function describeLoss(loss: DiskLoss, { before, after }: PowerFailure, isWhole: boolean): string[] {
   const { path } = loss;
-  if (loss.kind === 'name') return [`${path}: its ${NAME_STEPS[loss.step]} was undone`];
+  if (loss.kind === 'metadata') return [`${path}: its ${STEPS[loss.step]} was undone`];
   const isFile = (entry: Copied): entry is Copied & CopiedFile => entry.kind === 'file';
   const is = after.entries.filter(isFile).find((entry) => entry.path === path);
   // The power failure may have undone a rename.

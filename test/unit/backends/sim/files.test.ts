@@ -124,10 +124,13 @@ describe('a power failure', () => {
     found.map((text) => text.replace(new RegExp(`(.)\\1{${size - 1}}`, 'g'), '$1'));
 
   it('keeps appends in order, and cuts one only where a block ends', async () => {
-    for (const damage of [[], USUAL_DAMAGES])
-      expect(await outcomes(damage, appends)).toEqual(['a=S', 'a=Sab', 'a=Sabc']);
-    const found = await outcomes(['reorder', 'sectors'], (files) => write(files, 'a', 'x'.repeat(8192)));
+    expect(await outcomes([], appends)).toEqual(['a=S', 'a=Sab', 'a=Sabc']);
+    const found = await outcomes(['sectors'], (files) => write(files, 'a', 'x'.repeat(8192)));
     expect(shapes(found, 4096)).toEqual(['a=', 'a=x', 'a=xx']);
+  });
+
+  it('with `reorder` may keep the size of an append without its bytes', async () => {
+    expect(await outcomes(['reorder'], appends)).toContain('a=S...');
   });
 
   it('with `appends` cuts one at any byte, and may leave zeros', async () => {
@@ -137,10 +140,10 @@ describe('a power failure', () => {
 
   it('leaves a sector as it was at one moment', async () => {
     const found = await outcomes(USUAL_DAMAGES, (files) => {
-      write(files, 'a', 'oo').sync();
+      write(files, 'a', 'ooo').sync();
       for (const [offset, text] of ['A', 'B', 'C'].entries()) write(files, 'a', text, offset);
     });
-    expect(found).toEqual(['a=AB', 'a=ABC', 'a=Ao', 'a=oo']);
+    expect(found).toEqual(['a=ABC', 'a=ABo', 'a=Aoo', 'a=ooo']);
   });
 
   it('never mixes what a file held before and after a truncation', async () => {
@@ -151,7 +154,7 @@ describe('a power failure', () => {
       write(files, 'a', 'new');
       write(files, 'a', 'N');
     });
-    expect(found).toEqual(['a=', 'a=New', 'a=new', 'a=old']);
+    expect(found).toEqual(['a=', 'a=...', 'a=New', 'a=new', 'a=old']);
   });
 
   it('can lose what lies outside the range of a sync', async () => {
@@ -171,6 +174,8 @@ describe('a power failure', () => {
     const found = await outcomes(['recent-names'], (files) => {
       write(files, 'a', '1').sync();
       write(files, 'log', 'o').sync();
+      // This takes a tick of the clock, so that the next write changes the file's time.
+      for (let count = 0; count < 4; count++) files.open(FOLDER).sync();
       files.rename(at('a'), at('b'));
       write(files, 'log', 'x', offset).sync({ dataOnly });
     });
@@ -188,9 +193,7 @@ describe('a power failure', () => {
 
   it('with `sectors` keeps any sectors of an overwrite', async () => {
     const found = await outcomes(['sectors'], (files) => {
-      const file = write(files, 'a', '');
-      file.truncate(1024);
-      file.sync();
+      write(files, 'a', '\0'.repeat(1024)).sync();
       write(files, 'a', 'x'.repeat(1024));
     });
     expect(shapes(found, 512)).toEqual(['a=..', 'a=.x', 'a=x.', 'a=xx']);

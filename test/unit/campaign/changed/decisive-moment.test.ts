@@ -145,7 +145,7 @@ describe('a power failure', () => {
     [
       'undoes the same rename',
       [RENAME],
-      [{ kind: 'name', path: WAL.path, step: 'rename', ageUs: 0, isCommitted: false }],
+      [{ kind: 'metadata', path: WAL.path, step: 'rename', ageUs: 0, isCommitted: false }],
       SAME,
     ],
     [

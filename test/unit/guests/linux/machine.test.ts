@@ -114,6 +114,24 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     expect(await once(`takes ${what}`)).toEqual(['done']);
   });
 
+  it('refuses on a full disk only what needs a block', () =>
+    withGuests(1, async (guests) => {
+      await probe(guests, guests.n1, 'full first');
+      guests.n1.disk.faults.full = 1;
+      expect(await probe(guests, guests.n1, 'full later')).toEqual(['done 1 done', 'ENOSPC ENOSPC ENOSPC']);
+    }));
+
+  it('writes old stores back, and tells of the damaged file that the next process reads', () =>
+    withGuests(1, async (guests) => {
+      await probe(guests, guests.n1, 'ages first', 60_000);
+      guests.n1.kill();
+      const losses = guests.n1.disk.losePower(['unsynced']).each;
+      expect(await probe(guests, guests.n1, 'ages later')).toEqual(['a.']);
+      expect(new LossWords().describe(losses)).toMatch(
+        /^[^(]* of .assay.data.mapped \(the restarted program read that file; [^(]*\) and 2 more changes$/,
+      );
+    }));
+
   it('loses bytes despite sync_file_range, and says why', () =>
     withGuests(1, async (guests) => {
       expect(await probe(guests, guests.n1, 'flushes')).toEqual(['0', '0']);

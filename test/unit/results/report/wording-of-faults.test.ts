@@ -66,7 +66,9 @@ it('a leader is drawn as down from its power failure on, although no status requ
 it('an anomaly names the power failure just before it, and what that lost', () => {
   const circumstances = new Circumstances();
   circumstances.observe(fault('inject', 'pause', 'n2', 0));
-  circumstances.onDiskLoss(1e6, 'n1', [{ kind: 'name', path: '/wal', step: 'create', ageUs: 1e6, isCommitted: false }]);
+  circumstances.onDiskLoss(1e6, 'n1', [
+    { kind: 'metadata', path: '/wal', step: 'create', ageUs: 1e6, isCommitted: false },
+  ]);
   circumstances.observe(fault('inject', 'power', 'n1', 1));
   circumstances.observe(fault('heal', 'power', 'n1', 2));
   const [check] = circumstances.addTo([

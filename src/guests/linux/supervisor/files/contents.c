@@ -60,8 +60,9 @@ long write_file(Thread *thread, const Transfer *transfer) {
   if (!bytes) return count < 0 ? count : -EFAULT;
   bool syncs = file->flags & O_DSYNC || transfer->file_flags & (RWF_SYNC | RWF_DSYNC);
   bool is_data_only = (file->flags & O_SYNC) != O_SYNC && !(transfer->file_flags & RWF_SYNC);
-  // The simulator can undo a write only while it is the last change.
-  if (syncs) report_stores(inode, (Scope){.offset = offset, .length = count});
+  // The simulator can undo a write only while it is the last change. And a stored page has its room.
+  if (syncs || (disk_faults.is_full && !is_older_disk))
+    report_stores(inode, (Scope){.offset = offset, .length = count});
   bool asks = disk_faults.may_fail_write || may_lack_room(inode, later(offset, count));
   long written = ASK_IF(asks, FileWrite, .file = inode->file, .offset = offset, .bytes = {bytes, count}).result;
   if (asks && (count = written) < 0) return count;
@@ -121,25 +122,33 @@ HANDLER(truncate, Address path_at, off_t size) {
   if (size < 0 || !path_at || !stat_as(thread, AT_FDCWD, path_at, 0, &status) || !inode_of(&status))
     return make_call(thread);
   if (size > MOST_FILE_BYTES) return ASK(FileResize, .file = inode_of(&status)->file, .size = size).result;
-  if (size > status.st_size && may_lack_room(inode_of(&status), size)) return by_fault(-ENOSPC);
+  if (is_older_disk && size > status.st_size && may_lack_room(inode_of(&status), size)) return by_fault(-ENOSPC);
   long result = make_call(thread);
   if (result == 0) report_size(inode_of(&status), size);
   return result;
 }
 
+// Whether a range has a block that is neither reserved nor written.
+static bool needs_blocks(const Descriptor *file, off_t offset, off_t end) {
+  off_t from = greatest(offset, inode_of(&file->status)->reserved);
+  off_t position = lseek(file->copy, 0, SEEK_CUR);
+  off_t hole = greatest(from, lseek(file->copy, from, SEEK_HOLE));
+  lseek(file->copy, position, SEEK_SET);
+  return (hole + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES < end;
+}
+
 // Nothing is allocated, because that would be real memory. But the room is there, also once the disk is full.
-static long reserve_room(const Thread *thread, const Descriptor *file, off_t end, bool keeps_size) {
+static long reserve_room(const Thread *thread, const Descriptor *file, off_t offset, off_t end, bool keeps_size) {
   Inode *inode = inode_of(&file->status);
-  if (end <= file->status.st_size) return 0;
-  if (!keeps_size) {
-    off_t reserved = inode->reserved;
-    long error = resize(thread, file->copy, &file->status, end);
-    if (reserved <= end || error) return error;
-    end = reserved;
-  } else if (end > inode->reserved && disk_faults.is_full && is_on_disk(inode)) {
+  off_t reserved = inode->reserved;
+  bool is_beyond = end > file->status.st_size;
+  if (is_older_disk && !is_beyond) return 0;
+  if (disk_faults.is_full && is_on_disk(inode) &&
+      (is_older_disk ? keeps_size && end > reserved : needs_blocks(file, offset, end)))
     return by_fault(-ENOSPC);
-  }
-  inode->reserved = greatest(inode->reserved, end);
+  long error = is_beyond && !keeps_size ? resize(thread, file->copy, &file->status, end) : 0;
+  if (error || (is_older_disk && !keeps_size && reserved <= end)) return error;
+  inode->reserved = greatest(reserved, end);
   note_change(inode);
   return 0;
 }
@@ -168,6 +177,6 @@ HANDLER(fallocate, int number, int mode, off_t offset, off_t length) {
   bool zeroes = mode == PUNCH || (action == FALLOC_FL_ZERO_RANGE && is_on_disk(inode_of(&file.status)));
   if (action && (!zeroes || is_older_linux)) return refuse(EOPNOTSUPP, "fallocate with the mode %d", mode);
   off_t end = later(offset, length);
-  long error = mode == PUNCH ? 0 : reserve_room(thread, &file, end, mode & FALLOC_FL_KEEP_SIZE);
+  long error = mode == PUNCH ? 0 : reserve_room(thread, &file, offset, end, mode & FALLOC_FL_KEEP_SIZE);
   return error || !zeroes ? error : zero_range(thread, &file, offset, end);
 }

@@ -24,19 +24,27 @@ typedef struct {
   bool is_unbuffered;
   // Whether a fault has flipped one of its bits.
   bool is_damaged;
+  // Whether a power failure has damaged it, and no program has read it since.
+  bool is_watched;
 } Inode;
 
 typedef struct {
   bool is_full, is_unreadable, may_fail_write, was_met;
 } DiskFaults;
 extern DiskFaults disk_faults;
+// True for an older schedule: its full disk refuses all new names and sizes.
+extern bool is_older_disk;
 
 // inodes.c
 
 // Tells the simulator that a fault of the disk has decided this result of a call, and returns it.
 long by_fault(long result);
 // The error with which a fault makes a read or a mapping of this inode fail, or 0.
-long read_fault(const Inode *inode);
+long read_fault(Inode *inode);
+// Tells the simulator that the program reads a watched inode, or else asks for its status. NULL is ignored.
+void note_use(Inode *inode, bool is_read);
+// Whether a full disk refuses an empty file in this folder. ext4 does not: such a file needs no block.
+bool refuses_files(const Inode *folder);
 // Call it once the root and /dev/shm are mounted.
 void find_devices(void);
 // Writes to a real file. Ends the run if the files then exceed their limit.
@@ -162,7 +170,9 @@ void watch_stores(const Inode *inode);
 bool has_mappings(void);
 // Tell the simulator what has been stored since the last report.
 void report_stores(Inode *inode, Scope scope);
-void report_all_stores(void);
+void report_all_stores(bool is_between_turns);
+// Call it before each turn. It reports the stores every few seconds, because Linux writes old ones back.
+void date_stores(Nanos turn_at);
 // The simulator already knows these changes.
 void note_written(const Inode *inode, off_t offset, const char *bytes, size_t length);
 void note_zeroed(const Inode *inode, off_t offset, off_t length);

@@ -4,6 +4,7 @@
 #include <sys/vfs.h>
 
 DiskFaults disk_faults;
+bool is_older_disk;
 
 long by_fault(long result) {
   if (!disk_faults.was_met) TELL(DiskFaultMet);
@@ -11,8 +12,19 @@ long by_fault(long result) {
   return result;
 }
 
-long read_fault(const Inode *inode) {
+bool refuses_files(const Inode *folder) {
+  return is_older_disk && disk_faults.is_full && is_on_disk(folder);
+}
+
+void note_use(Inode *inode, bool is_read) {
+  if (!inode || !inode->is_watched) return;
+  TELL(FileUsed, .file = inode->file, .is_read = is_read);
+  inode->is_watched = !is_read;
+}
+
+long read_fault(Inode *inode) {
   if (!is_on_disk(inode)) return 0;
+  note_use(inode, true);
   return disk_faults.is_unreadable ? by_fault(-EIO) : inode->is_damaged ? by_fault(0) : 0;
 }
 
@@ -120,5 +132,5 @@ void restore_file(const PutFileOrder *file) {
   if (!S_ISLNK(mode)) MUST(chmod(file->path, mode & ALLPERMS));
   MUST(lstat(file->path, &status));
   add_inode(&status, (Inode){file->file, mode, file->accessed, file->modified, file->changed, file->reserved,
-                             file->is_unbuffered, file->is_damaged});
+                             file->is_unbuffered, file->is_damaged, file->is_watched});
 }

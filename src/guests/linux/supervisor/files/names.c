@@ -2,7 +2,7 @@
 #include "files.h"
 
 bool lacks_room(const Place *place) {
-  return disk_faults.is_full && is_on_disk(place->folder) && !place->exists;
+  return refuses_files(place->folder) && !place->exists;
 }
 
 void add_created(const Inode *folder, const char *name, const struct stat *status, Bytes target) {
@@ -35,7 +35,10 @@ static long create_at(Thread *thread, int folder, Address path) {
 }
 
 HANDLER(mkdirat, int folder, Address path) {
-  return create_at(thread, folder, path);
+  Place place;
+  locate(thread, folder, path, &place);
+  if (disk_faults.is_full && is_on_disk(place.folder) && !place.exists) return by_fault(-ENOSPC);
+  return create_name(thread, &place);
 }
 
 HANDLER(mknodat, int folder, Address path, mode_t mode) {

@@ -81,15 +81,14 @@ static void report_opening(const Thread *thread, const Descriptor *opened, Place
 
 // Opening a dangling link creates its target.
 static bool target_lacks_room(const Place *place) {
-  return disk_faults.is_full && is_on_disk(place->folder) && faccessat(place->above, place->name, F_OK, 0) < 0 &&
-         errno == ENOENT;
+  return refuses_files(place->folder) && faccessat(place->above, place->name, F_OK, 0) < 0 && errno == ENOENT;
 }
 
 // O_TMPFILE: the path is that of a folder, and the file has no name until it is linked.
 static long open_unnamed(Thread *thread, int folder, Address path, int flags, mode_t mode) {
   struct stat status;
   Inode *above = stat_as(thread, folder, path, 0, &status) && S_ISDIR(status.st_mode) ? inode_of(&status) : NULL;
-  if (disk_faults.is_full && is_on_disk(above)) return by_fault(-ENOSPC);
+  if (refuses_files(above)) return by_fault(-ENOSPC);
   long number = MAKE(thread, openat, folder, path, flags & ~O_DIRECT, mode);
   if (number < 0 || !above || flags & O_PATH) return number;
   Descriptor opened = borrow(thread, (int)number);

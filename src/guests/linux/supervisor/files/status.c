@@ -83,7 +83,8 @@ ino_t listed_number(dev_t device, ino_t real) {
 }
 
 static void steady(struct stat *status) {
-  const Inode *inode = inode_of(status);
+  Inode *inode = inode_of(status);
+  note_use(inode, false);
   const Emulated *emulated = emulated_with(status);
   bool is_own = is_nodes_own(status->st_dev);
   bool is_of_machine = !is_own && is_pinned(status) && !S_ISCHR(status->st_mode);
@@ -183,8 +184,8 @@ static long describe_file_system(Thread *thread, int folder, Address path_at, Ad
   else {
     shown.f_type = is_memory ? TMPFS_MAGIC : EXT4_SUPER_MAGIC;
     shown.f_blocks = shown.f_files = BLOCKS;
-    shown.f_bfree = shown.f_bavail = shown.f_ffree =
-        disk_faults.is_full && !is_memory ? by_fault(0) : BLOCKS - BLOCKS / 8;
+    shown.f_bfree = shown.f_bavail = disk_faults.is_full && !is_memory ? by_fault(0) : BLOCKS - BLOCKS / 8;
+    shown.f_ffree = is_older_disk ? shown.f_bfree : BLOCKS - BLOCKS / 8;
   }
   return give(thread, to, &shown, sizeof shown);
 }

@@ -1,8 +1,13 @@
 // A store to memory makes no system call, so a file with a writable shared mapping is compared with
-// a copy of what the simulator knows: at each sync, and when the process is killed.
+// a copy of what the simulator knows: at each sync, every few seconds, and when the process is killed.
 #include "files.h"
 
 #include <sys/mman.h>
+
+#define DATING_NANOS (5 * SECOND)
+
+// When the stores that a comparison finds were made.
+typedef enum { KNOWN, IN_THIS_TURN, IN_EARLIER_TURN } Age;
 
 // A file of which a shared mapping is or may become writable.
 typedef struct Mapped {
@@ -45,7 +50,7 @@ static void remember(Mapped *mapped, off_t offset, const char *bytes, size_t len
 }
 
 // Compares the file's blocks, skipping holes. Returns whether any has changed.
-static bool compare(Mapped *mapped, Scope scope, bool reports) {
+static bool compare(Mapped *mapped, Scope scope, Age age) {
   static char chunk[16 * BLOCK_BYTES];
   bool differs = false;
   off_t end = scope.length ? scope.offset + scope.length : MOST_FILE_BYTES;
@@ -57,7 +62,9 @@ static bool compare(Mapped *mapped, Scope scope, bool reports) {
       size_t count = least(BLOCK_BYTES, length - from);
       if (memcmp(mapped->known + at, chunk + from, count) == 0) continue;
       remember(mapped, at, chunk + from, count);
-      if (reports) TELL(FileStored, .file = mapped->inode->file, .offset = at, .bytes = {chunk + from, count});
+      if (age != KNOWN)
+        TELL(FileStored, .is_of_earlier_turn = age == IN_EARLIER_TURN, .file = mapped->inode->file, .offset = at,
+             .bytes = {chunk + from, count});
       differs = true;
     }
   }
@@ -68,20 +75,27 @@ void watch_stores(const Inode *inode) {
   Mapped *mapped = mapped_with(inode);
   if (!mapped || mapped->known) return;
   cover(mapped, 1);
-  compare(mapped, (Scope){0}, false);
+  compare(mapped, (Scope){0}, KNOWN);
   is_any_writable = true;
   if (has_volumes()) TELL(FileMapped, .file = inode->file);
 }
 
 void report_stores(Inode *inode, Scope scope) {
   Mapped *mapped = mapped_with(inode);
-  if (mapped && mapped->known && compare(mapped, scope, true)) note_modification(inode);
+  if (mapped && mapped->known && compare(mapped, scope, IN_THIS_TURN)) note_modification(inode);
 }
 
-void report_all_stores(void) {
+void report_all_stores(bool is_between_turns) {
   for (Mapped *mapped = all; mapped; mapped = mapped->next) {
-    if (mapped->known) compare(mapped, (Scope){0}, true);
+    if (mapped->known) compare(mapped, (Scope){0}, is_between_turns ? IN_EARLIER_TURN : IN_THIS_TURN);
   }
+}
+
+void date_stores(Nanos turn_at) {
+  static Nanos dated_at;
+  if (is_older_disk || turn_at - dated_at < DATING_NANOS) return;
+  dated_at = turn_at;
+  report_all_stores(true);
 }
 
 void note_written(const Inode *inode, off_t offset, const char *bytes, size_t length) {
@@ -131,7 +145,7 @@ static void drop_deleted(void) {
       continue;
     }
     if (mapped->known) {
-      compare(mapped, (Scope){0}, true);
+      compare(mapped, (Scope){0}, IN_THIS_TURN);
       munmap(mapped->known, mapped->known_bytes);
     }
     close(mapped->file);

@@ -4,7 +4,7 @@
 void start_sync(Thread *thread, Inode *inode, Scope scope) {
   if (inode && !is_on_disk(inode)) return;
   if (inode) report_stores(inode, scope);
-  else report_all_stores();
+  else report_all_stores(false);
   TELL(FileSync, .file = inode ? inode->file : 0, .thread = thread->id, .is_data_only = scope.is_data_only,
        .offset = scope.offset, .length = scope.length);
   thread->call.syncs++;

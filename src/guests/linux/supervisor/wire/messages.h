@@ -3,7 +3,7 @@
 #pragma once
 #include "../base/base.h"
 
-typedef struct { const char *path; int64_t file; int64_t size; Bytes content; int64_t is_unbuffered; int64_t is_damaged; int64_t mode; int64_t accessed; int64_t modified; int64_t changed; int64_t reserved; } PutFileOrder;
+typedef struct { const char *path; int64_t file; int64_t size; Bytes content; int64_t is_unbuffered; int64_t is_damaged; int64_t is_watched; int64_t mode; int64_t accessed; int64_t modified; int64_t changed; int64_t reserved; } PutFileOrder;
 typedef struct { const char *path; const char *earlier_path; } PutLinkOrder;
 typedef struct { const char *path; const char *content; int64_t is_live; } PutTextOrder;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } PutSegmentOrder;
@@ -13,7 +13,7 @@ typedef struct { const char *path; int64_t is_read_only; } VolumeOrder;
 typedef struct { const char *image; const char *working_folder; } RootOrder;
 typedef struct { const char *text; } ArgumentOrder;
 typedef struct { const char *text; } VariableOrder;
-typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t skips_idle_wakeups; int64_t is_older_linux; int64_t pins_host; int64_t reports_uses; int64_t free_logs; int64_t call_us; int64_t is_idle; const char *host_name; const char *program; } StartOrder;
+typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t skips_idle_wakeups; int64_t is_older_linux; int64_t is_older_disk; int64_t pins_host; int64_t reports_uses; int64_t free_logs; int64_t call_us; int64_t is_idle; const char *host_name; const char *program; } StartOrder;
 typedef struct { int64_t program; Bytes bytes; } InputOrder;
 typedef struct { int64_t program; int64_t is_interactive; const char *file; } SpawnOrder;
 typedef struct { int64_t program; } KillSpawnedOrder;
@@ -134,7 +134,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
@@ -171,6 +171,7 @@ typedef struct { int64_t socket; int64_t level; int64_t option; } SocketGetRepor
 typedef struct { int64_t socket; int64_t is_outgoing; } SocketQueuedReport;
 typedef struct { int64_t socket; int64_t flags; } SocketReceiveReport;
 typedef struct { int64_t socket; int64_t count; } SocketReadReport;
+typedef struct { int64_t file; int64_t is_read; } FileUsedReport;
 typedef struct { int64_t thread; int64_t stream; Bytes bytes; } OutputReport;
 typedef struct { int64_t program; int64_t code; } SpawnEndedReport;
 typedef struct { int64_t socket; Bytes address; } SocketConnectReport;
@@ -185,7 +186,7 @@ typedef struct { int64_t file; int64_t mode; int64_t accessed; int64_t modified;
 typedef struct { int64_t file; int64_t offset; Bytes bytes; } FileWriteReport;
 typedef struct { int64_t file; int64_t size; } FileResizeReport;
 typedef struct { int64_t file; int64_t offset; int64_t length; } FileZeroReport;
-typedef struct { int64_t file; int64_t offset; Bytes bytes; } FileStoredReport;
+typedef struct { int64_t is_of_earlier_turn; int64_t file; int64_t offset; Bytes bytes; } FileStoredReport;
 typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t offset; int64_t length; } FileSyncReport;
 
 // The number, the layout, and whether it has an effect.
@@ -224,19 +225,20 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_SocketQueued {32, "nn", false}
 #define FORM_OF_SocketReceive {33, "nn", false}
 #define FORM_OF_SocketRead {34, "nn", false}
-#define FORM_OF_Output {35, "nnb", true}
-#define FORM_OF_SpawnEnded {36, "nn", true}
-#define FORM_OF_SocketConnect {37, "nb", true}
-#define FORM_OF_SocketSend {38, "nnbbb", true}
-#define FORM_OF_SocketShutdown {39, "nn", true}
-#define FORM_OF_SocketClose {40, "n", true}
-#define FORM_OF_FileCreate {41, "ntnb", true}
-#define FORM_OF_FileLink {42, "nnt", true}
-#define FORM_OF_FileRemove {43, "nt", true}
-#define FORM_OF_FileRename {44, "ntntn", true}
-#define FORM_OF_FileAttributes {45, "nnnnnn", true}
-#define FORM_OF_FileWrite {46, "nnb", true}
-#define FORM_OF_FileResize {47, "nn", true}
-#define FORM_OF_FileZero {48, "nnn", true}
-#define FORM_OF_FileStored {49, "nnb", true}
-#define FORM_OF_FileSync {50, "nnnnn", true}
+#define FORM_OF_FileUsed {35, "nn", false}
+#define FORM_OF_Output {36, "nnb", true}
+#define FORM_OF_SpawnEnded {37, "nn", true}
+#define FORM_OF_SocketConnect {38, "nb", true}
+#define FORM_OF_SocketSend {39, "nnbbb", true}
+#define FORM_OF_SocketShutdown {40, "nn", true}
+#define FORM_OF_SocketClose {41, "n", true}
+#define FORM_OF_FileCreate {42, "ntnb", true}
+#define FORM_OF_FileLink {43, "nnt", true}
+#define FORM_OF_FileRemove {44, "nt", true}
+#define FORM_OF_FileRename {45, "ntntn", true}
+#define FORM_OF_FileAttributes {46, "nnnnnn", true}
+#define FORM_OF_FileWrite {47, "nnb", true}
+#define FORM_OF_FileResize {48, "nn", true}
+#define FORM_OF_FileZero {49, "nnn", true}
+#define FORM_OF_FileStored {50, "nnnb", true}
+#define FORM_OF_FileSync {51, "nnnnn", true}

@@ -1,0 +1,65 @@
+import type { Random } from '../../../../core/kernel/random.js';
+import type { LostBytes } from '../../../../core/ports/disk-loss.js';
+import type { Bytes } from '../bytes.js';
+import { type Append, apply, type FileChange, partOf } from '../file-change.js';
+
+/** A file at the moment of a power failure. */
+export interface UnsyncedFile {
+  readonly durable: Bytes;
+  readonly unsynced: readonly (FileChange | Append)[];
+  /** The sequence number of the last rename with which this file replaced another. */
+  readonly replacedAt: number;
+  /** The sequence number of the last change before a call of `sync_file_range`. */
+  readonly flushedUpTo: number;
+  /** Where calls of `fallocate` have ended within unsynced appends. */
+  readonly allocatedEnds: readonly number[];
+  /** The sequence number of the last change in the stored journal. Undefined if no journal orders the file. */
+  readonly journalEnd: number | undefined;
+}
+
+export interface Failure {
+  readonly reorders: boolean;
+  readonly tears: boolean;
+  readonly random: Random;
+  /** How many changes the disk had got to. */
+  readonly kept: number;
+}
+
+/** How many of a file's changes one block or sector holds. */
+export function drawVersion({ reorders, tears, random, kept }: Failure, changes: number): number {
+  if (reorders) return random.pick([0, changes, random.int(0, changes)]);
+  return tears ? kept + random.int(0, 1) : kept;
+}
+
+/** Applies what survives to a file's durable content, and notes what does not. */
+export class Outcome {
+  readonly lost: { -readonly [Field in keyof LostBytes]: LostBytes[Field] } = {
+    bytes: 0,
+    from: Number.POSITIVE_INFINITY,
+    to: 0,
+    hasGap: false,
+    hasReplaced: false,
+    isOnlyPosix: false,
+  };
+  /** The sequence numbers of the lost holes and changes of size. */
+  readonly undone = new Set<number>();
+
+  constructor(readonly file: UnsyncedFile) {}
+
+  /** Keeps the part of a write before an offset, and loses the rest. Any other change is lost. */
+  split(write: FileChange, upTo: number): void {
+    const { lost, file } = this;
+    if (!write.bytes) this.undone.add(write.number);
+    for (const part of partOf(write, 0, upTo)) {
+      apply(file.durable, part);
+      lost.hasGap ||= lost.bytes > 0;
+    }
+    for (const { number, offset, bytes } of partOf(write, upTo, Number.POSITIVE_INFINITY)) {
+      lost.bytes += bytes.length;
+      lost.from = Math.min(lost.from, offset);
+      lost.to = Math.max(lost.to, offset + bytes.length);
+      lost.hasReplaced ||= number < file.replacedAt;
+      if (number <= file.flushedUpTo) lost.wasFlushed = true;
+    }
+  }
+}
