@@ -63,7 +63,7 @@ describe.skipIf(await lacksDocker())('assay new system', () => {
     expect(verdict, narrative.join(' ')).toBe('valid');
     expect(checks.map(({ checker }) => checker)).toContain('client-program');
 
-    writeAdministered(folder, field);
+    writeAdministered(folder, field, 'docker');
     const moved = await repeatIfUnlucky((seed) => runInDocker(seed, [...TRANSFERS, '--backend', 'docker'], folder));
     expect(moved.verdict, moved.narrative.join(' ')).toBe('valid');
     expect(moved.counts.leaderChanges).toBeGreaterThan(0);
