@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { continuationOf } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';
 import { StateMachine } from '../../../src/consensus/kv/state-machine.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, type RaftRecord } from '../../../src/consensus/raft/index.js';
+import { Raft } from '../../../src/consensus/raft/raft.js';
 import type { ClientRequest, Protocol } from '../../../src/core/contracts/protocol.js';
 import type { NodeContext, System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -9,7 +10,7 @@ import type { RunOptions, RunRecord } from '../../../src/results/store/run-recor
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
 import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { CATALOGUE, played } from './played.js';
 
 const raft = CATALOGUE.systems.get('raft') as System;
@@ -125,4 +126,43 @@ it('a status with `leader` but no `role` lets a fault find the leader', async ()
   const kills = await killsOf(raftWith({}));
   expect(kills).not.toEqual([]);
   expect(await killsOf(raftWith({ status }))).toEqual(kills);
+});
+
+describe('the members that the reference reports', () => {
+  // n4 misses the removal of n5, and learns of it only from a snapshot.
+  const schedule: RunOptions['schedule'] = {
+    faults: [
+      { fromUs: 1e5, untilUs: 5e6, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n4'] } },
+      {
+        fromUs: 1e6,
+        untilUs: 8e6,
+        nemesis: 'membership',
+        fault: { kind: 'remove-member', nodes: ['n5'], wipe: false },
+      },
+    ],
+  };
+
+  /** @param stubborn the node that keeps its first members after a snapshot */
+  async function judged(stubborn?: string) {
+    const create = ({ id, nodes, random }: NodeContext): Protocol<unknown> => {
+      const node = new Raft({
+        id,
+        nodes,
+        random,
+        options: { ...DEFAULT_RAFT_OPTIONS, snapshotEntries: 20, trailingEntries: 0 },
+      });
+      const taken = node.log.snapshotTaken.bind(node.log);
+      if (id === stubborn) node.log.snapshotTaken = (index) => taken(index, { voters: nodes });
+      return node;
+    };
+    const options = run({ nodes: 5, timeLimitMs: 9000, schedule });
+    return statusCheck((await played(options, undefined, raftWith({}, create))).record);
+  }
+
+  inTurn(it)('agree, unless a node keeps its configuration after a snapshot', async () => {
+    expect((await judged())?.summary).toContain('The nodes agreed on the members.');
+    expect((await judged('n4'))?.anomalies).toMatchObject([
+      { kind: 'members-differ', nodes: expect.arrayContaining(['n4']) },
+    ]);
+  });
 });
