@@ -1,11 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { basename, dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { MODULE } from '../../core/modules/imported-files.js';
 import { isFile, isFolder, readPart } from '../../core/reading/files.js';
 import { findInPath } from '../process/command.js';
 import { type Build, partsOf, SCRIPT, SYSTEM_LIBRARY } from './build.js';
-import { byFile, filesIn } from './file-hashes.js';
+import { byFile, filesIn, textOf } from './file-hashes.js';
 import { classPathOf, runtimeOf } from './java.js';
 import { modulesOf } from './modules.js';
 import { importedBy, type PythonProgram } from './python.js';
@@ -52,7 +51,6 @@ export function inheritedVariables(): Record<string, string> {
 }
 
 const headOf = byFile((file): string => orUndefined(() => readPart(file, 0, 256).toString('latin1')) ?? '');
-const textOf = byFile((file): string => orUndefined(() => readFileSync(file, 'utf8')) ?? '');
 
 function isCode(file: string): boolean {
   if (/^\/(proc|sys|dev)\//.test(file) || !isFile(file)) return false;

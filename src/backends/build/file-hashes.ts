@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
@@ -21,6 +21,9 @@ export function byFile<Value>(read: (path: string) => Value): (path: string) => 
     return value;
   };
 }
+
+/** Empty if the file cannot be read. */
+export const textOf = byFile((file): string => orUndefined(() => readFileSync(file, 'utf8')) ?? '');
 
 export function hashOfValue(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');

@@ -1,10 +1,9 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
 import { isFolder } from '../../core/reading/files.js';
-import { byFile, filesIn } from './file-hashes.js';
+import { byFile, filesIn, textOf } from './file-hashes.js';
 
 export interface PythonProgram {
   readonly interpreters: string[];
@@ -54,10 +53,6 @@ export async function importedBy({
 
 function topOf(module: string): string {
   return module.trim().replace(/\W.*/s, '');
-}
-
-function textOf(file: string): string {
-  return orUndefined(() => readFileSync(file, 'utf8')) ?? '';
 }
 
 const IMPORT =

@@ -50,6 +50,7 @@ export function unpromisedChecks(
       !system.atRestMs || atRestMs === undefined,
       'that every node of an idle cluster answers every request',
     ],
+    ['mayStayDown', system.mayStayDown, 'that every node comes back after its restart'],
     ['mayFailUnder', unsurvived.length > 0, `that the cluster recovers after the faults ${enumerated(unsurvived)}`],
   ];
   return rows.filter(([, isOff]) => isOff).map(([promise, , check]) => ({ promise, check }));
