@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { givenOptionsOf } from '../../campaign/bugs/given-options.js';
 import type { Campaign } from '../../campaign/campaign-files.js';
 import { briefScopeLines, scopeLines, scopeOf } from '../../campaign/certificate/describe-options.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
+import { isVersion } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
@@ -254,7 +256,8 @@ function headlineOf(record: CampaignRecord): string {
   const { system, search } = record;
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
-  const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
+  const { release } = givenOptionsOf(record);
+  const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}${isVersion(release) ? ` ${release}` : ''}`;
   if (invalid <= 0 && record.bugs?.verdict === 'invalid')
     return `a stored bug occurred again, but no other violation in ${runs}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;

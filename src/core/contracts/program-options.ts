@@ -51,3 +51,8 @@ export function withRelease<Options extends OptionValues>(
     'Pass only one of them.',
   );
 }
+
+/** For stored options, whose schema is not at hand. A user's option `release` may mean something else. */
+export function isVersion(release: unknown): boolean {
+  return /^v?\d+\.\d+\.\d/.test(String(release));
+}

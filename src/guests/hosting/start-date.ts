@@ -16,13 +16,14 @@ const WRONG_DATE =
 
 /** @param locate where this machine has a path that the nodes see */
 export function startDateOf(
-  { system, systemOptions, isOlderLinux }: ClusterOptions,
+  { system, systemOptions, isOlderDisk }: ClusterOptions,
   locate: (path: string) => string,
 ): number {
   const { guest, image } = nodeTraitsOf(system);
   const chosen = (guest ?? image)?.startDate;
   if (chosen !== undefined) return Date.parse(chosen);
-  if (isOlderLinux) return USUAL_START_MS;
+  // The schedules of the older disk were also recorded at the usual date.
+  if (isOlderDisk) return USUAL_START_MS;
   const find = (): number => {
     const texts = machinesOf(system, systemOptions).flatMap(({ command }) => {
       const { command: words = [], env = {}, files = {}, beside = {} } = command ?? {};

@@ -1,8 +1,10 @@
 // Records what a run tested, so that a later attempt can tell what has changed since its failure.
+
 import { resolve } from 'node:path';
 import { hashOfSettings } from '../../backends/build/settings.js';
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { isVersion } from '../../core/contracts/program-options.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { comparePrograms } from '../../core/kernel/program-hash.js';
@@ -74,5 +76,5 @@ export function isOfOtherProgram(schedule: Schedule | undefined, facts: RunRecor
 /** The program's path and version number do not matter. Its hash tells whether it is another. */
 export function withoutProgram({ bin: _, source: __, ...others }: RunOptions['systemOptions']): Setup['options'] {
   const { release, ...settings } = others;
-  return /^v?\d+\.\d+\.\d/.test(String(release)) ? settings : others;
+  return isVersion(release) ? settings : others;
 }
