@@ -8,6 +8,7 @@ import { replayBugs } from '../campaign/bugs/replay-bugs.js';
 import { symptomOf } from '../campaign/bugs/symptoms.js';
 import type { BugsToPlay } from '../campaign/environment.js';
 import { failureInFile, failureInRun, untilViolation } from '../campaign/strategies/prove-fix/tried-failures.js';
+import { withChanges } from '../core/contracts/program-options.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';
 import type { Bug, BugNews } from '../results/store/bugs.js';
@@ -16,7 +17,6 @@ import { isScheduleFile, SCHEDULE_FILE } from '../results/store/schedule-file.js
 import { nameOf } from '../results/verdict/failure.js';
 import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor } from '../run/catalogue/namesakes.js';
-import { withSystemOptions } from '../run/plan/changed-options.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { BISECT_SKIP, EXIT } from './exit-codes.js';
@@ -87,12 +87,12 @@ async function play(
   });
   const system = systemOf(folder);
   if (!catalogue.systems.has(system)) session.note(adviceOnRenaming(system));
-  const given = givenSystemOptions(command, find('system', system, catalogue.systems));
-  const { systemOptions } = withSystemOptions({ system, systemOptions: lastOptionsOf(folder) }, given, catalogue);
-  const bugs = { ...folder, systemOptions };
+  const tested = find('system', system, catalogue.systems);
+  const given = givenSystemOptions(command, tested);
+  const bugs = { ...folder, systemOptions: withChanges(tested.options, lastOptionsOf(folder), given) };
   const [first] = folder.bugs.flatMap(({ schedules }) => schedules);
   // A wrong option or a missing program is then one error, and not one in each try.
-  if (first) await planRun(runWith(bugs.systemOptions, first, folder), catalogue);
+  if (first) await planRun(runWith(bugs.systemOptions, first, folder, catalogue), catalogue);
   const words = [replayFileCommand(name), folder.bisects ? '--bisect' : [], flagsOfStoredSystem(command, given)];
   const { record } = await performCampaign(
     { session, command, catalogue, earlier: undefined, documentOf: (each) => each },

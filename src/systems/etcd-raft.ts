@@ -89,7 +89,7 @@ export default defineSystem({
         'maximum bytes of committed entries in one Ready (MaxCommittedSizePerReady); 0 uses the size limit of a message',
       ),
       native: NATIVE_OPTION,
-      release: releaseOption('version of the library, from 3.5.0 on, or 3.4.23', {
+      release: releaseOption("version of the library, from 3.5.0 on, or 3.4.23 from Debian 12's package", {
         usual: '3.7.0',
         formerly: IN_DEBIAN,
       }),

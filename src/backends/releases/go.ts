@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { AssayError } from '../../core/kernel/errors.js';
 import { thisArchitecture } from '../architecture.js';
 import { type Job, runTool, type Tool } from './tool.js';
 
@@ -31,22 +32,41 @@ export const go: Tool = {
   async build(job) {
     const flags = [requireRelease(job), ...REPRODUCIBLE, '-v', '-o', 'server.out'];
     await runTool(go, job, ['build', ...flags, '.'], { ...OWN_MODULE, ...FOR_LINUX });
+    refuseRaisedRelease(job);
     return join(job.folder, 'server.out');
   },
 };
 
 /**
- * Makes `go.mod` require the job's release. For another release than the pinned one, it drops the other requirements,
+ * Makes `go.mod` require the job's release. For another release than the pinned one, it drops the indirect requirements,
  * so that the release gets the dependencies that it was published with.
  *
  * @returns the flag with which `go` must read that file
  */
-export function requireRelease({ folder, package: module, release }: Job): string {
-  const file = join(folder, 'go.mod');
-  const text = readFileSync(file, 'utf8');
-  const wanted = `${module} v${release}`;
-  if (text.replace(/\s+/g, ' ').includes(` ${wanted} `)) return LOCKED;
-  const kept = text.match(/^(module \S+|replace \S+ => \..*)/gm) ?? [];
-  writeFileSync(file, [...kept, `go 1.${LEAST_MINOR}`, `require ${wanted}`, ''].join('\n'));
+export function requireRelease(job: Job): string {
+  if (isRequired(job)) return LOCKED;
+  const file = join(job.folder, 'go.mod');
+  const isDropped = (line: string): boolean => line.includes('// indirect') || requirementIn(line)[0] === job.package;
+  const kept = readFileSync(file, 'utf8')
+    .split('\n')
+    .filter((line) => !isDropped(line));
+  writeFileSync(file, [...kept, `require ${job.package} v${job.release}`, ''].join('\n'));
   return '-mod=mod';
+}
+
+/** Go silently takes a later release if another module needs one. Call this after Go has completed `go.mod`. */
+export function refuseRaisedRelease(job: Job): void {
+  if (isRequired(job)) return;
+  const what = `another dependency of the program needs a later release of ${job.package} than ${job.release}`;
+  throw new AssayError('unsupported', what, 'Choose a later --release, or an earlier version of that dependency.');
+}
+
+function isRequired({ folder, package: module, release }: Job): boolean {
+  const requirements = readFileSync(join(folder, 'go.mod'), 'utf8').split('\n').map(requirementIn);
+  return requirements.some(([name, version]) => name === module && version === release);
+}
+
+/** A module and its version. Empty for another kind of line. */
+function requirementIn(line: string): string[] {
+  return /^(?:require)?\s+(\S+) v(\S+)\s*(?:\/\/|$)/.exec(line)?.slice(1) ?? [];
 }

@@ -4,6 +4,8 @@ import type { BugSchedule } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { withSystemOptions } from '../../run/plan/changed-options.js';
 
 export type SystemOptions = RunOptions['systemOptions'];
 
@@ -13,8 +15,13 @@ export function givenOptionsOf({ search, plan }: CampaignRecord): SystemOptions 
 }
 
 /** A bug's schedule with these options in place of those that were given when it was found. The drawn ones stay. */
-export function runWith(options: SystemOptions, { file, given }: BugSchedule, { schedules }: BugFolder): ScheduledRun {
+export function runWith(
+  options: SystemOptions,
+  { file, given }: BugSchedule,
+  { schedules }: BugFolder,
+  catalogue?: Catalogue,
+): ScheduledRun {
   const run = lookUp(schedules, file);
   const drawn = Object.entries(run.systemOptions).filter(([name]) => !given.includes(name));
-  return { ...run, systemOptions: { ...Object.fromEntries(drawn), ...options } };
+  return withSystemOptions({ ...run, systemOptions: Object.fromEntries(drawn) }, options, catalogue);
 }

@@ -158,7 +158,7 @@ export class BugLedger implements Ledger {
   private replayOf(bug: Bug, schedule: BugSchedule, leftMs: () => number) {
     const { record, folder } = this;
     const { catalogue, signal } = this.environment;
-    const options = runWith(folder.systemOptions ?? givenOptionsOf(record), schedule, folder);
+    const options = runWith(folder.systemOptions ?? givenOptionsOf(record), schedule, folder, catalogue);
     const invalid: RunSummary[] = [];
     const replay = new ScheduleReplay(schedule, options, folder.bisects ? 'commit' : bug.fixed ? 'return' : 'fix', {
       ...{ catalogue, signal, leftMs, perform: this.perform },

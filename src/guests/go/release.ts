@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { go, LOCKED, OWN_MODULE, requireRelease } from '../../backends/releases/go.js';
+import { go, LOCKED, OWN_MODULE, refuseRaisedRelease, requireRelease } from '../../backends/releases/go.js';
 import { runTool } from '../../backends/releases/tool.js';
 import type { LibraryRelease } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -26,5 +26,6 @@ export async function stageOverRelease(program: string, library: LibraryRelease,
   const flags = adapt(folder, library, { path: module, sources });
   // This completes go.mod, which later commands only read.
   if (mode !== LOCKED) await runTool(go, job, ['list', mode, ...flags, '.'], OWN_MODULE);
+  refuseRaisedRelease(job);
   return { folder, flags, lookup: { env: OWN_MODULE, args: [LOCKED, '.'], missing: [] } };
 }

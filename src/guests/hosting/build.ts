@@ -44,7 +44,7 @@ export async function buildOfGuests(wanted: WantedBuild): Promise<Build> {
     const packageList = (): string => orUndefined(() => readFileSync((root.folder ?? '') + PACKAGE_LIST, 'utf8')) ?? '';
     parts.push(await buildOfImage(image, { digest: root.program.hash, packageList }));
     // This machine's files stand in for the image.
-    if (root.folder === undefined) lines.push(...linesOf({ file: root.name, args: [] }, command));
+    if (root.folder === undefined) lines.push(...linesOf({ file: root.standIn ?? '', args: [] }, command));
   };
 
   for (const options of versions) {

@@ -10,8 +10,8 @@ export interface Validity {
   readonly untilMs: number;
 }
 
-/** A file with more certificates is a list of public authorities, and says nothing about the cluster. */
-const MOST_CERTIFICATES = 30;
+/** A file or folder with more certificates is a list of public authorities, and says nothing about the cluster. */
+const MOST_CERTIFICATES = 60;
 const MOST_BYTES = 100_000;
 const SYSTEM_FOLDER = /^\/(proc|sys|dev|tmp\/?$|$)/;
 const CERTIFICATE_FILE = /\.(pem|crt|cer|cert|der|jks)$/;
@@ -29,7 +29,7 @@ export function certificatesBy(text: string, locate: (path: string) => string, m
   const words = [text, ...(text.replace(PEM, '').match(/[\w.@+~/-]+/g) ?? [])];
   const paths = new Set(words.filter((word) => /^[^\n]*[./][^\n]*$/.test(word) && !SYSTEM_FOLDER.test(word)));
   const named = [...paths].map(locate).flatMap((path) => {
-    if (statOf(path)?.isDirectory()) return filesIn(path, CERTIFICATE_FILE, 1).flatMap(inFile);
+    if (statOf(path)?.isDirectory()) return unlessPublic(filesIn(path, CERTIFICATE_FILE, 1)).flatMap(inFile);
     if (!mayFollow || !CONFIGURATION.test(path)) return inFile(path);
     return certificatesBy(
       smallText(path),
@@ -42,6 +42,10 @@ export function certificatesBy(text: string, locate: (path: string) => string, m
 
 const inFile = byFile((path) => inText(smallText(path)));
 
+function unlessPublic<Item>(certificates: readonly Item[]): readonly Item[] {
+  return certificates.length > MOST_CERTIFICATES ? [] : certificates;
+}
+
 function smallText(path: string): string {
   const status = statOf(path);
   return (status?.isFile() && status.size <= MOST_BYTES && orUndefined(() => readFileSync(path, 'latin1'))) || '';
@@ -52,8 +56,7 @@ function inText(text: string): Validity[] {
     ...[...text.matchAll(PEM)].map(([, body = '']) => Buffer.from(body.replace(/\\[rn]/g, ''), 'base64')),
     ...[...text.matchAll(DER)].map(({ index }) => Buffer.from(text.slice(index), 'latin1')),
   ];
-  if (candidates.length > MOST_CERTIFICATES) return [];
-  return candidates.flatMap((bytes) => {
+  return unlessPublic(candidates).flatMap((bytes) => {
     const certificate = orUndefined(() => new X509Certificate(bytes));
     return certificate ? { fromMs: Date.parse(certificate.validFrom), untilMs: Date.parse(certificate.validTo) } : [];
   });

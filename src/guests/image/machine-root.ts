@@ -60,6 +60,7 @@ export function machineRoot(build: Build, image: ServerImage, { name, file, isBr
   return {
     name: isBrought ? name : file,
     folder: undefined,
+    standIn: isBrought ? undefined : file,
     mounted,
     files: ('files' in image && image.files) || {},
     entrypoint: [],

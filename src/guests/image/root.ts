@@ -18,6 +18,8 @@ export interface Root extends Omit<ImageSettings, 'name' | 'digest'> {
   readonly name: string;
   /** Undefined if this machine's own files are used. */
   readonly folder: string | undefined;
+  /** The program, if it is one of this machine's that stands in for the image's. */
+  readonly standIn?: string | undefined;
   /** Further files and folders of this machine, by their path in the root. */
   readonly mounted?: Readonly<Record<string, string>>;
   /** Files that the root lacks, as contents by path. They are written to the simulated disk. */

@@ -35,5 +35,8 @@ export function withProgram(system: System, file: string): System {
   const { guest, program } = nodeTraitsOf(system);
   if (guest) return { ...system, node: { ...system.node, program: file } as System['node'] };
   if (!program) return system;
-  return { ...system, node: { ...program, program: (options) => ({ ...program.program(options), file }) } };
+  return {
+    ...system,
+    node: { ...program, program: (options) => ({ ...program.program(options), file, library: undefined }) },
+  };
 }

@@ -7,6 +7,7 @@ import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { givenBin } from '../catalogue/bin-option.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { validateRunOptions } from './validate-run-options.js';
 
@@ -57,11 +58,14 @@ export function planUpgrade(
   );
   validateRunOptions(system, parsed, run, traits);
   const other = programOptionsIn(system.options, changes).find((name) => parsed[name] !== systemOptions[name]);
-  if (other !== undefined && keepsCommand(system, run, systemOptions, parsed)) {
+  if (
+    other !== undefined &&
+    (givenBin(system, run.systemOptions) || keepsCommand(system, run, systemOptions, parsed))
+  ) {
     throw new AssayError(
       'bad-option',
       `nemesis ${nemesis.name} cannot change the option "${other}" here: the nodes would restart with the same program`,
-      'Begin with --release or --bin, not --image. An adapter that wraps the `command` of another must pass on its whole argument.',
+      'Begin the run with --release. An adapter that wraps the `command` of another must pass on its whole argument.',
     );
   }
   return Object.fromEntries(Object.keys(changes).map((name) => [name, parsed[name]]));

@@ -21,7 +21,10 @@ export function etcdImage(versions: readonly unknown[]): ServerImage {
 /** A node's binary in {@link etcdImage}. */
 export function programOf(context: CommandContext): string {
   const { release = DEBIAN }: Released = Object(context.options);
-  return release === DEBIAN || VERSION.test(release) ? releases.programOf(context, '/usr/bin/etcd') : unpacked(release);
+  const hasOwnImage = Object(context.firstOptions).image !== undefined;
+  return hasOwnImage || release === DEBIAN || VERSION.test(release)
+    ? releases.programOf(context, '/usr/bin/etcd')
+    : unpacked(release);
 }
 
 function unpacked(release: string): string {

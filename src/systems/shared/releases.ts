@@ -99,7 +99,8 @@ export class Releases {
     if (build === buildOf(firstOptions)) return path;
     // Escapes `..`, and what means something to a shell or in a class path.
     const folder = build.replace(/[^\w/.-]|\.\B/g, (sign) => `+${sign.charCodeAt(0).toString(16)}`);
-    return `/opt/${folder}${path.slice(path.lastIndexOf('/'))}`;
+    // Its name must differ from that of the first version, which is found by name.
+    return `/opt/${folder}/upgraded`;
   }
 
   /**

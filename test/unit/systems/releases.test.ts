@@ -23,6 +23,7 @@ describe('a server', () => {
     [{ bin: './a' }, { release: '3.7.4' }, ['./a', '3.7.4']],
     [{ release: 'v3.6.4' }, { bin: '/my builds/a' }, ['3.6.4', '/my builds/a']],
     [{ release: '3.6.4' }, { release: '3.7.4' }, ['3.6.4', '3.7.4']],
+    [{}, { release: '3.5.13' }, ['etcd', '3.5.13']],
     [{ release: 'trixie' }, { release: '3.6.4' }, ['/opt/etcd-trixie/usr/bin/etcd', '3.6.4']],
     [{ release: '3.5.13' }, { release: 'bookworm' }, ['3.5.13', '/usr/bin/etcd']],
   ])('is upgraded from %j to %j', (given, upgrade, expected) => {
@@ -30,14 +31,15 @@ describe('a server', () => {
     const { copy = {}, programs = {} } = imageOf(node, versions) as ImageRecipe;
     const started = versions.map((options) => {
       const [name = ''] = node.command({ id: 'n1', nodes: ['n1'], options, firstOptions: versions[0] }).command;
-      const path = name === 'etcd' ? '/usr/local/bin/etcd' : name;
+      // Without an image, a bare name means the first file of that name.
+      const path = Object.keys({ ...copy, ...programs }).find((each) => each.endsWith(`/${name}`)) ?? name;
       return copy[path] ?? programs[path]?.release ?? path;
     });
     expect(started).toEqual(expected);
   });
 
-  it('refuses an upgrade that would restart the same program', async () => {
-    const nemeses = [{ name: 'upgrade', options: { to: 'release=3.7.4' } }];
+  it.each(['3.7.4', 'trixie'])('refuses an upgrade from an image to %s', async (release) => {
+    const nemeses = [{ name: 'upgrade', options: { to: `release=${release}` } }];
     const options = runOptions({ system: 'etcd', systemOptions: { image: 'mine' }, backend: 'sim', nemeses });
     await expect(planRun(options, catalogue)).rejects.toThrow('would restart with the same program');
   });
@@ -55,6 +57,8 @@ describe('a server', () => {
 describe('a library', () => {
   it.each([
     ['hashicorp-raft', 'libraries/hashicorp/go.sum', 'hashicorp/raft v# '],
+    ['openraft', 'programs/openraft/Cargo.lock', '"openraft"\nversion = "#"'],
+    ['ratis', 'programs/ratis/pom.xml', '<release.version>#<'],
     ['etcd-raft', 'libraries/etcd/go.sum', 'raft/v3 v# '],
   ])('%s defaults to the release that %s pins', (system, file, text) => {
     const { release } = withRelease<{ release?: string }>(named(system).options, {}, 'new');
@@ -70,6 +74,11 @@ describe('a library', () => {
     expect(withSystemOptions({ system: 'hashicorp-raft', systemOptions }, given, catalogue).systemOptions).toEqual(
       expected,
     );
+  });
+
+  it("leaves the dependencies of the user's own node alone", () => {
+    const system = findSystem({ system: 'etcd-raft', systemOptions: { bin: './mine' } }, catalogue);
+    expect(programOf(system, system.options.parse({}))).toMatchObject({ file: './mine', library: undefined });
   });
 
   it('takes a release or a checkout, but not both', () => {

@@ -36,7 +36,8 @@ export async function planTries(
   { systemOptions: given = {}, givenRate }: Change,
   environment: NearbyEnvironment,
 ): Promise<TriedFailure> {
-  const { failure, options, before = [] } = seen;
+  const { failure, before = [] } = seen;
+  const options = withSystemOptions(seen.options, {}, environment.catalogue);
   const changed = withSystemOptions(options, given, environment.catalogue);
   const newHash = await hashOf(changed, environment.catalogue);
   const isSame = (hash: string | undefined) => hash !== 'missing' && !differsAtAll(seen.failedOn?.programHash, hash);
@@ -46,7 +47,7 @@ export async function planTries(
   const shrunk = hasOld ? await shrunkFirst(seen, environment) : undefined;
   const tried = {
     failure,
-    options: (shrunk ?? seen).options,
+    options: shrunk?.options ?? options,
     failedOn: (shrunk ?? seen).failedOn,
     before: [],
     after: [],

@@ -73,13 +73,17 @@ impl Log {
     pub async fn open(snapshots: Option<watch::Receiver<Option<LogId<u64>>>>) -> Fallible<Self> {
         let mut content = Content::default();
         let bytes = disk::read(FILE).await.unwrap_or_default();
+        let mut is_torn = false;
         for line in String::from_utf8_lossy(&bytes).lines() {
             match line.split_once(' ') {
                 Some((sum, json)) if sum.parse() == Ok(disk::checksum(json)) => {
+                    if is_torn {
+                        return Err("the journal is damaged before its end".into());
+                    }
                     content.apply(serde_json::from_str(json)?);
                 }
                 // A crash tore the last change, which was therefore never acknowledged.
-                _ => break,
+                _ => is_torn = true,
             }
         }
         // Drop the torn end, and make durable what the previous process had not synced yet.

@@ -42,6 +42,7 @@ public final class Server {
         // Ratis closes a server that finds itself outside the group, even while it is joining.
         // But it can add only a server that runs.
         if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
+          System.err.println("Ratis has closed the server. Opening it again.");
           division.getRaftServer().close();
           division = start(args);
           api = new Api(division, api.commitIndex());
