@@ -389,6 +389,11 @@ static void files(void) {
   SHOW(flock(file, LOCK_UN) + status_of(child));
 }
 
+static void *await_event(void *context) {
+  struct io_event event;
+  return (void *)(long)(syscall(SYS_io_getevents, context, 1, 1, &event, NULL) < 0 ? errno : 0);
+}
+
 static void submissions(void) {
   aio_context_t context = 0;
   struct io_event event = {0};
@@ -421,6 +426,14 @@ static void submissions(void) {
   SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
   SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, NULL) + 10 * event.res + memcmp(bytes, "abc", 3));
   request.aio_fildes = 999;
+  SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
+  pthread_t waiter;
+  void *error = NULL;
+  pthread_create(&waiter, NULL, await_event, (void *)context);
+  usleep(5000);
+  SHOW(syscall(SYS_io_destroy, context));
+  pthread_join(waiter, &error);
+  SHOW((long)error);
   SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
   SHOW(syscall(SYS_io_destroy, context));
 }

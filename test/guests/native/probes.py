@@ -205,8 +205,11 @@ def figures():
         "device",
         f"{os.major(os.stat('.').st_dev)}:{os.minor(os.stat('.').st_dev)} / / " in read("/proc/self/mountinfo"),
     )
-    with listening(("", 0x1234)):
+    with listening(("", 0x1234)) as listener:
         print("sockets", "00000000:1234 00000000:0000 0A" in read("/proc/net/tcp"))
+        inode = os.fstat(listener.fileno()).st_ino
+        link = os.readlink(f"/proc/self/fd/{listener.fileno()}")
+        print("owner", f" {inode} " in read("/proc/net/tcp"), link == f"socket:[{inode}]")
     signal.signal(signal.SIGPROF, lambda *_: print("profiled"))
     signal.setitimer(signal.ITIMER_PROF, 0.001)
     while signal.getitimer(signal.ITIMER_PROF)[0] > 0:

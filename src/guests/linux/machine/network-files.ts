@@ -12,6 +12,9 @@ interface Machine {
   readonly sockets: Pick<Sockets, 'tcp' | 'udp'>;
 }
 
+/** `FIRST_EMULATED` in the supervisor's files/status.c. */
+const FIRST_INODE = 0xf8000000;
+
 const hex = (value: number, digits: number) => value.toString(16).toUpperCase().padStart(digits, '0');
 const hexOfHost = (host: string, family: number = FAMILY.ipv4) =>
   bytesOfHost(host, family).swap32().toString('hex').toUpperCase();
@@ -28,7 +31,9 @@ function table<Socket extends IpSocket>(
     .map((socket, at) => {
       const queues = [true, false].map((isOutgoing) => hex(Math.max(0, socket.queued(isOutgoing)), 8)).join(':');
       const ends = `${name(socket.local)} ${name(socket.remote ?? nobody)}`;
-      return `${String(at).padStart(4)}: ${ends} ${hex(stateOf(socket), 2)} ${queues} 00:00000000 00000000  1000        0 0 1 0000000000000000 0`;
+      // A connection that waits to be accepted has no inode.
+      const inode = socket.number && FIRST_INODE + socket.number;
+      return `${String(at).padStart(4)}: ${ends} ${hex(stateOf(socket), 2)} ${queues} 00:00000000 00000000  1000        0 ${inode} 1 0000000000000000 0`;
     });
   return lines([
     '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode',

@@ -148,7 +148,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
   it('has figures in /proc that agree with each other and with the calls', async () => {
     expect(await once('figures', 6000)).toEqual([
       ...['rested True', 'fields True R True', 'cpu True True', 'memory True True', 'uptime True'],
-      ...['processes True True', 'device True', 'sockets True', 'profiled'],
+      ...['processes True True', 'device True', 'sockets True', 'owner True True', 'profiled'],
     ]);
   });
 

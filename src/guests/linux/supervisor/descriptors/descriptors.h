@@ -58,6 +58,8 @@ void open_hub(void);
 // Unless that fails, `created` is a zeroed structure of this size.
 long create_emulated(Thread *thread, int flags, const Behaviour *behaviour, size_t size, void **created);
 Emulated *emulated_numbered(int64_t number);
+// NULL unless the socket with this inode is a stand-in.
+Emulated *emulated_of_socket(ino_t inode);
 // NULL unless this is the status of a stand-in.
 Emulated *emulated_with(const struct stat *status);
 // Frees those whose last descriptor is gone, after calling `end` for each.

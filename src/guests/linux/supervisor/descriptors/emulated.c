@@ -58,11 +58,14 @@ Emulated *emulated_numbered(int64_t number) {
   return number > 0 && number <= last_number ? by_number[number] : NULL;
 }
 
-Emulated *emulated_with(const struct stat *status) {
-  if (status->st_dev != device_of_sockets) return NULL;
-  Emulated *emulated = by_inode[status->st_ino % COUNT(by_inode)];
-  while (emulated && emulated->inode != status->st_ino) emulated = emulated->next_with_hash;
+Emulated *emulated_of_socket(ino_t inode) {
+  Emulated *emulated = by_inode[inode % COUNT(by_inode)];
+  while (emulated && emulated->inode != inode) emulated = emulated->next_with_hash;
   return emulated;
+}
+
+Emulated *emulated_with(const struct stat *status) {
+  return status->st_dev == device_of_sockets ? emulated_of_socket(status->st_ino) : NULL;
 }
 
 static void forget(Emulated *emulated, void (*end)(Emulated *)) {

@@ -15,6 +15,8 @@
 #define FIRST_OF_MACHINE 0xd0000000
 #define FIRST_OF_FRAME 0xe0000000
 #define FIRST_UNNAMED 0xf0000000
+// ../../machine/network-files.ts lists sockets under the same numbers, by which `ss` and `lsof` find their owners.
+#define FIRST_EMULATED 0xf8000000
 
 // ../../machine/machine-files.ts lists the same devices.
 #define DEVICE_OF_DISK makedev(254, 1)
@@ -54,9 +56,10 @@ static ino_t number_in(Numbering *numbering, dev_t device, ino_t real) {
 }
 
 // For pipes, sockets and processes, which the whole machine counts.
-static ino_t number_of_unnamed(ino_t real) {
+static ino_t number_of_unnamed(ino_t real, bool is_socket) {
   static Numbering unnamed = {.last = FIRST_UNNAMED};
-  return number_in(&unnamed, 0, real);
+  const Emulated *emulated = is_socket ? emulated_of_socket(real) : NULL;
+  return emulated ? FIRST_EMULATED + (ino_t)emulated->number : number_in(&unnamed, 0, real);
 }
 
 static bool is_unnamed(const struct stat *status) {
@@ -75,7 +78,7 @@ static ino_t steady_number(const struct stat *status) {
   if (inode) return labs(inode->file);
   if (is_pinned(status)) return number_in(&pinned, status->st_dev, status->st_ino);
   if (is_nodes_own(status->st_dev)) return FIRST_OF_FRAME + status->st_ino;
-  return is_unnamed(status) ? number_of_unnamed(status->st_ino) : status->st_ino;
+  return is_unnamed(status) ? number_of_unnamed(status->st_ino, S_ISSOCK(status->st_mode)) : status->st_ino;
 }
 
 ino_t listed_number(dev_t device, ino_t real) {
@@ -207,7 +210,7 @@ static const char *steady_target(const Thread *thread, const char *real) {
   else if (strcmp(real, REAL_PROC "/thread-self") == 0)
     snprintf(target, sizeof target, "%d/task/%d", thread->process->id, thread->id);
   else if (sscanf(real, "%15[a-z]:[%lu]", kind, &inode) == 2)
-    snprintf(target, sizeof target, "%s:[%lu]", kind, number_of_unnamed(inode));
+    snprintf(target, sizeof target, "%s:[%lu]", kind, number_of_unnamed(inode, strcmp(kind, "socket") == 0));
   else return NULL;
   return target;
 }

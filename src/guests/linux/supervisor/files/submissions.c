@@ -18,13 +18,22 @@ typedef struct {
 static Completion completions[MOST_EVENTS];
 static size_t count;
 
+#define FIRST_CONTEXT (VDSO_ADDRESS + CLOCK_PAGE_OFFSET + CLOCK_PAGE_BYTES / 4)
+#define MOST_CONTEXTS (CLOCK_PAGE_BYTES / 2)
+
+static bool is_set_up[MOST_CONTEXTS];
+
+static bool exists(aio_context_t context) {
+  return context - FIRST_CONTEXT < MOST_CONTEXTS && is_set_up[context - FIRST_CONTEXT];
+}
+
 // libaio treats a context id as the address of an event ring. So ids point into the clock page, where it finds no ring.
 HANDLER(io_setup, unsigned events, Address context) {
-  static aio_context_t last = VDSO_ADDRESS + CLOCK_PAGE_OFFSET + CLOCK_PAGE_BYTES / 4;
+  static size_t last;
   if (events == 0) return -EINVAL;
-  last = last + 1 < VDSO_ADDRESS + CLOCK_PAGE_OFFSET + CLOCK_PAGE_BYTES * 3 / 4 ? last + 1
-                                                                                : last + 1 - CLOCK_PAGE_BYTES / 2;
-  return give(thread, context, &last, sizeof last);
+  last = (last + 1) % MOST_CONTEXTS;
+  is_set_up[last] = true;
+  return give(thread, context, &(aio_context_t){FIRST_CONTEXT + last}, sizeof(aio_context_t));
 }
 
 static void finish(Completion *completion) {
@@ -77,6 +86,7 @@ static long parse_request(const Thread *thread, const struct iocb *request, Tran
 HANDLER(io_submit, aio_context_t context, long request_count, Address requests) {
   Address at = 0;
   struct iocb request;
+  if (!exists(context)) return -EINVAL;
   if (request_count <= 0) return request_count == 0 ? 0 : -EINVAL;
   if (!peek(thread, requests, &at, sizeof at) || !peek(thread, at, &request, sizeof request)) return -EFAULT;
   if (count == MOST_EVENTS) return -EAGAIN;
@@ -116,7 +126,7 @@ static long take_events(const Thread *thread, aio_context_t context, long most, 
 HANDLER(io_getevents, aio_context_t context, long fewest, long most, Address events, Address timeout_at) {
   Nanos timeout = peek_duration(thread, timeout_at, 1);
   if (timeout < 0) return timeout;
-  if (fewest < 0 || fewest > most) return -EINVAL;
+  if (!exists(context) || fewest < 0 || fewest > most) return -EINVAL;
   long done = 0;
   for (size_t at = 0; at < count; at++) done += is_done(&completions[at], context);
   if (done < fewest && timeout > 0 &&
@@ -125,6 +135,10 @@ HANDLER(io_getevents, aio_context_t context, long fewest, long most, Address eve
   return take_events(thread, context, most, events);
 }
 
+// A thread that waits for the context's events wakes up with EINVAL. MariaDB ends its thread that way.
 HANDLER(io_destroy, aio_context_t context) {
+  if (!exists(context)) return -EINVAL;
+  is_set_up[context - FIRST_CONTEXT] = false;
+  has_changed = true;
   return take_events(thread, context, -1, 0);
 }
