@@ -30,7 +30,10 @@ export interface ConnectedClientOptions<Connection> {
   readonly surelyNot?: SurelyNot<[operation: Operation]>;
   /**
    * Like `surelyNot`, but the connection stays open, so that a search for the leader needs no new handshakes. List only
-   * answers of the server that leave the connection usable, with no open transaction. Default: none.
+   * answers of the server that leave the connection usable, with no open transaction.
+   *
+   * Default: none if there is a `close`, on which an adapter may rely to roll back. Otherwise the errors in `surelyNot`
+   * that say "not the leader" or "no leader".
    */
   readonly refusals?: SurelyNot<[operation: Operation]>;
 }
@@ -74,6 +77,8 @@ export function connectedClient<Connection>(
   };
 }
 
+const NOT_THE_LEADER = /not?[ _-]?((the|a)[ _-]?)?leader/i;
+
 /** One client's connections. It has several only while nodes refuse, because an unused one may break unnoticed. */
 class Connections<Connection> {
   private current: { readonly node: NodeId; readonly connection: Connection } | undefined;
@@ -102,7 +107,10 @@ class Connections<Connection> {
     } catch (error) {
       const isAmong = (errors: SurelyNot<[Operation]> = []): boolean =>
         !(error instanceof NoAnswer) && isSurelyNot(errors, error, operation);
-      const isRefusal = isAmong(options.refusals);
+      const isRefusal =
+        options.refusals || options.close
+          ? isAmong(options.refusals)
+          : isAmong(options.surelyNot) && NOT_THE_LEADER.test(errorText(error));
       if (isRefusal && this.current?.node === node) {
         this.refused.set(node, this.current.connection);
         this.current = undefined;
@@ -123,7 +131,8 @@ class Connections<Connection> {
     if (this.refused.has(node)) {
       this.current = { node, connection: this.refused.get(node) as Connection };
       this.refused.delete(node);
-      return this.current.connection;
+      if (!hasEnded(this.current.connection)) return this.current.connection;
+      this.disconnect();
     }
     const connection = await within(
       this.clock,
@@ -159,6 +168,12 @@ class Connections<Connection> {
       return { type: 'ok' };
     });
   }
+}
+
+/** Recognizes a `tcpConnection` or a socket of Node whose server has hung up. */
+function hasEnded(connection: unknown): boolean {
+  const { isIdle, writable } = Object(connection);
+  return isIdle === false || writable === false;
 }
 
 /**
