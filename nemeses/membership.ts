@@ -32,12 +32,12 @@ export default defineNemesis({
   staysAt: ({ change }) => STAGES.find((stage) => stage === change),
   disturbsLeader: false,
   next(context) {
-    const { options, random } = context;
+    const { options, random, leastMembers = 1 } = context;
     const available = random.shuffle(context.available());
     const change = options.change === 'any' ? inTurn(context, CHANGES) : options.change;
     // Remove only as many nodes as leaves a running quorum. Count the available nodes, not all members, because other
     // nemeses may have stopped some members.
-    const room = available.length - servingNodes(context);
+    const room = available.length - Math.max(servingNodes(context), leastMembers);
     if (room <= 0) return undefined;
     const wipe = random.chance(0.5);
     return episodeOf(change, context, { available, room, wipe });
@@ -54,7 +54,7 @@ interface Choice {
 
 function episodeOf(
   change: Change,
-  { nodes, leader, victim }: NemesisContext<unknown>,
+  { nodes, leader, victim, leastMembers = 1 }: NemesisContext<unknown>,
   { available, room, wipe }: Choice,
 ): Episode {
   const one = available.find((node) => node === victim) ?? available[0] ?? '';
@@ -78,9 +78,9 @@ function episodeOf(
       return { faults: [{ kind: 'cut', links }, ...removal([other], wipe).faults] };
     }
     case 'shrink':
-      // Shrink to one node only if all nodes are available: with a stopped member, the smaller cluster would have no
+      // Shrink that far only if all nodes are available: with a stopped member, the smaller cluster would have no
       // majority.
-      return removal(available.slice(0, available.length === nodes.length ? nodes.length - 1 : room), wipe);
+      return removal(available.slice(0, available.length === nodes.length ? nodes.length - leastMembers : room), wipe);
     case 'learner':
     case 'joint':
       return { faults: [{ kind: 'remove-member', nodes: [one], wipe, staysAt: change }] };

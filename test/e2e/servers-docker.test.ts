@@ -9,7 +9,8 @@ import pysyncobj from '../../src/systems/pysyncobj.js';
 import redis from '../../src/systems/redis.js';
 import zookeeper from '../../src/systems/zookeeper.js';
 import { lacksSupervisor } from '../support/native.js';
-import { sized } from '../support/nightly.js';
+import { nightly, sized } from '../support/nightly.js';
+import { assay, temporaryFolder } from '../support/program.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInDocker, runInSimulator } from '../support/run-in-docker.js';
@@ -56,6 +57,17 @@ describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () =
       expect(checks.find(({ checker }) => checker === 'membership')?.summary).toContain('carried out 2 changes');
     },
   );
+
+  inTurn(it.skipIf(noSupervisor))('an older schedule of nats still shows its failure', async () => {
+    const file = `${import.meta.dirname}/../../src/systems/finds/nats-two-updates.json`;
+    expect((await assay(temporaryFolder(), ['replay', file])).stdout).toContain('had already changed it');
+  });
+
+  nightly(it.skipIf(noSupervisor))('mariadb comes up in the simulator, and a killed node joins again', async () => {
+    const kill = ['--nemesis', 'kill:target=one,interval=1s,duration=5s,rounds=1'];
+    const { verdict, narrative } = await runInSimulator(['mariadb', ...kill, '--time-limit', '7s', '--rate', '10']);
+    expect(verdict, narrative.join(' ')).toBe('valid');
+  });
 
   inTurn(it).each([nats, zookeeper] as System[])(
     '$name keeps a value over a compare-and-set that fails and a restart',

@@ -37,6 +37,8 @@ export interface NemesisContext<Options> {
    * Whether upgraded nodes can be rolled back only while at least one node still runs the old version. Default: false.
    */
   readonly needsOldNode?: boolean;
+  /** The fewest voters that must stay in the cluster. Default: 1. */
+  readonly leastMembers?: number | undefined;
   /** Whether this round stays to the end of the run, because the nemesis {@link Nemesis.lasts}. Default: false. */
   readonly isLast?: boolean;
   /** Whether the system has no leader at all. If so, choose targets that do not need one. Default: false. */

@@ -150,6 +150,11 @@ export interface Limits<Options> extends Ignores<Options> {
    * gets requests even at a low rate. Default: false.
    */
   readonly stickyClients?: boolean;
+  /**
+   * Whether all of the adapter's functions reach the nodes only through `requests`, as `tcpConnection` does, and wait
+   * only with the run's `clock`. The simulator then needs no process for them. Default: Assay guesses.
+   */
+  readonly usesOnlyRequests?: boolean;
   /** Defaults of a run that suit this system better than Assay's. */
   readonly runDefaults?: Partial<
     Record<'timeLimitMs' | 'recoveryMs' | 'concurrency' | 'rate' | 'operationTimeoutMs' | 'startTimeoutMs', number>
@@ -222,6 +227,8 @@ export interface Administration<Options, Prepared = unknown> {
    * Default: false.
    */
   readonly returnsEmpty?: boolean;
+  /** The fewest voters that the nemesis `membership` leaves in the cluster. Default: 1. */
+  readonly leastMembers?: number;
   /**
    * Whether `changeMembership` can demote a voter (`staysLearner`). Assay then reaches the stage `learner` that way,
    * unless the server is to lose its data. Default: false; it removes the server and adds it again.

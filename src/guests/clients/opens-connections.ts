@@ -30,6 +30,7 @@ const known = new WeakMap<object, Promise<FirstUse>>();
  * separate clients' process.
  */
 export async function opensConnections(system: System, options: unknown): Promise<boolean> {
+  if (system.usesOnlyRequests) return false;
   if (system.lacksClient && system.lacksStatus && !system.setUp && !system.afterStart) return false;
   const { image, guest, runsInContainer } = nodeTraitsOf(system);
   const askers = (['status', 'transferLeadership', 'changeMembership', 'slowApply', 'stateDigest'] as const)

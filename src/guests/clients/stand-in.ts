@@ -12,14 +12,14 @@ import { opensConnections } from './opens-connections.js';
 
 /**
  * Returns the system itself if its code can run on the simulator's thread, otherwise a proxy. An image with `setUp`
- * always gets a proxy, because `setUp` may use a client library.
+ * gets a proxy unless it has `usesOnlyRequests`, because `setUp` may use a client library.
  *
  * @throws AssayError `unsupported` if the system opens connections but was not loaded from a file
  */
 export async function standInFor(system: System, options: unknown, file: AdapterFile | undefined): Promise<System> {
   const opens = await opensConnections(system, options);
   const { image } = nodeTraitsOf(system);
-  if (file && (opens || (image && system.setUp)))
+  if (file && (opens || (image && system.setUp && !system.usesOnlyRequests)))
     return remote(system, { file, supervisor: await (image ? buildSupervisor() : workingSupervisor()) });
   if (!opens) return system;
   throw new AssayError(

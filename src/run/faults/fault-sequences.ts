@@ -229,6 +229,7 @@ export class FaultSequences {
       nodes,
       available,
       leaderless,
+      leastMembers: step.leastMembers,
       ...aim,
       ...this.injector.faulty.known,
       ...(upgrade && { upgrade, needsOldNode }),

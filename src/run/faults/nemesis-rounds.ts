@@ -131,6 +131,7 @@ export class NemesisRounds {
       leader,
       leaderless,
       isLast,
+      leastMembers: planned.leastMembers,
       ...this.injector.faulty.known,
       ...(cued?.node !== undefined && { cued: cued.node }),
       ...(upgrade && { upgrade, needsOldNode }),

@@ -1,7 +1,9 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import type { OptionsSchema } from '../../core/contracts/options.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { breaksEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { keepsOlderDisk } from '../record/corrections.js';
 
 /** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
 export const FRESH_DEFAULTS = [
@@ -52,6 +54,17 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
   const isDefault = options.nemeses.some(restrictsLoad);
   const { readsFirst = isDefault } = options;
   return !hasGuests && (readsFirst || isDefault) ? { ...all, readsFirst } : all;
+}
+
+/**
+ * Turns on the system's options with the mark `ofOlderSchedules`, for a schedule that showed its failure before they
+ * existed. They came in the same revision as the newer disk.
+ */
+export function withOlderAdapter(options: RunOptions, { shape }: Pick<OptionsSchema, 'shape'>): RunOptions {
+  const names = Object.keys(shape).filter((name) => shape[name]?.meta?.()?.ofOlderSchedules);
+  if (names.length === 0 || !keepsOlderDisk(options)) return options;
+  const older = Object.fromEntries(names.map((name) => [name, 'true']));
+  return { ...options, systemOptions: { ...older, ...options.systemOptions } };
 }
 
 /** A user's nemesis may have an option `load` of its own. */

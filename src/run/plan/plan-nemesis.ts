@@ -64,6 +64,8 @@ export interface PlannedNemesis {
    * again.
    */
   readonly needsOldNode: boolean;
+  /** The system's `leastMembers`. */
+  readonly leastMembers?: number | undefined;
   /** Name and options as the user gave them, for the run's record. */
   readonly spec: RunOptions['nemeses'][number];
 }
@@ -139,6 +141,7 @@ export function planNemesis(
     beginsAtOnce,
     upgrade,
     needsOldNode: place.system.upgrades?.keepsMembers !== undefined,
+    leastMembers: place.system.leastMembers,
     kinds,
     leftOut,
     spec: { name, options: asWritten(schema, given) },

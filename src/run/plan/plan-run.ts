@@ -26,7 +26,7 @@ import { fileOf, isBuiltInFile } from '../catalogue/plugin-files.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
-import { withNewerDefaults } from './newer-defaults.js';
+import { withNewerDefaults, withOlderAdapter } from './newer-defaults.js';
 import { isOfAudit, type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
@@ -52,7 +52,8 @@ export interface RunPlan {
  *
  * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
  */
-export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
+export async function planRun(written: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
+  const given = withOlderAdapter(written, findSystem(written, catalogue).options);
   const system = findSystem(given, catalogue);
   requireFlat(system);
   const origin = given.schedule ? 'stored' : 'new';

@@ -25,6 +25,8 @@ export interface TcpConnection {
   read(count: number): Promise<Uint8Array>;
   /** The next line of UTF-8, without its `\n` or `\r\n`. */
   readLine(): Promise<string>;
+  /** All bytes until the connection ends. Rejects if there are none. They may be cut short, if the node was killed. */
+  readToEnd(): Promise<Uint8Array>;
   /** Writes a line, and reads one. */
   ask(line: string): Promise<string>;
   /** Closes it at once. */
@@ -58,9 +60,11 @@ export async function tcpConnection(
   return connection;
 }
 
+/** A number of bytes, or where they end. */
+type Amount = number | 'line' | 'rest';
+
 interface Reader {
-  /** Undefined for a line. */
-  readonly count: number | undefined;
+  readonly amount: Amount;
   readonly timer: unknown;
   resolve(bytes: Buffer): void;
   reject(error: Error): void;
@@ -108,7 +112,11 @@ class Connection implements TcpConnection {
   }
 
   async readLine(): Promise<string> {
-    return (await this.next(undefined)).toString().replace(/\r?\n$/, '');
+    return (await this.next('line')).toString().replace(/\r?\n$/, '');
+  }
+
+  readToEnd(): Promise<Uint8Array> {
+    return this.next('rest');
   }
 
   async ask(line: string): Promise<string> {
@@ -120,18 +128,18 @@ class Connection implements TcpConnection {
     this.abort('the client has closed the connection');
   }
 
-  private next(count: number | undefined): Promise<Buffer> {
+  private next(amount: Amount): Promise<Buffer> {
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = this.options;
     return new Promise((resolve, reject) => {
       const giveUp = () => this.abort(`no answer within ${timeoutMs} ms`);
-      this.readers.push({ count, resolve, reject, timer: this.transport.clock.setTimer(usFromMs(timeoutMs), giveUp) });
+      this.readers.push({ amount, resolve, reject, timer: this.transport.clock.setTimer(usFromMs(timeoutMs), giveUp) });
       this.serve();
     });
   }
 
   private serve(): void {
     for (let reader = this.readers[0]; reader; reader = this.readers[0]) {
-      const bytes = this.hasOpened ? this.take(reader.count) : undefined;
+      const bytes = this.hasOpened ? this.take(reader.amount) : undefined;
       if (bytes) reader.resolve(bytes);
       else if (this.endReason === undefined) return;
       else {
@@ -144,9 +152,11 @@ class Connection implements TcpConnection {
     }
   }
 
-  private take(count: number | undefined): Buffer | undefined {
+  private take(amount: Amount): Buffer | undefined {
     const { unread } = this;
-    const length = count ?? (unread.indexOf('\n') + 1 || Number.POSITIVE_INFINITY);
+    if (amount === 'rest')
+      return this.endReason !== undefined && unread.length > 0 ? this.take(unread.length) : undefined;
+    const length = amount === 'line' ? unread.indexOf('\n') + 1 || Number.POSITIVE_INFINITY : amount;
     if (length > unread.length) return undefined;
     this.unread = unread.subarray(length);
     return unread.subarray(0, length);

@@ -109,6 +109,7 @@ export const GROUPS = {
     ownWorkloads: value(LIST),
     firstNode: called(oneOf(0, 1)),
     stickyClients: value(FLAG),
+    usesOnlyRequests: value(FLAG),
     runDefaults: value(
       objectOf(
         each(['timeLimitMs', 'recoveryMs', 'concurrency', 'rate', 'operationTimeoutMs', 'startTimeoutMs'], AMOUNT),
@@ -123,6 +124,7 @@ export const GROUPS = {
     changeMembership: CODE,
     slowApply: CODE,
     returnsEmpty: value(FLAG),
+    leastMembers: value(SIZE),
     demotes: value(FLAG),
     changeStages: value({ schema: z.array(z.enum(CHANGE_STAGES)), is: `a list of ${CHANGE_STAGES.join(', ')}` }),
     upgrades: value(objectOf({ options: TEXTS, otherVersion: called(OBJECT), keepsMembers: TEXT, reported: CODE })),

@@ -10,5 +10,5 @@ it('the isolation level of transactions follows from the promise, unless the sys
   expect(of({ promises: 'eventual' })).toBe('read-committed');
   expect(of({ isolation: 'snapshot-isolation' })).toBe('snapshot-isolation');
   expect(of({ promises: 'eventual', isolation: () => 'serializable' })).toBe('serializable');
-  expect(isolationOf(zookeeper, { reads: 'local', snapCount: 100 })).toBe('read-committed');
+  expect(isolationOf(zookeeper, zookeeper.options.parse({ reads: 'local' }))).toBe('read-committed');
 });

@@ -1,0 +1,68 @@
+// A key-value bucket, as NATS's own clients implement it: a stream with one subject for each key.
+import { messageOf, type SetUpContext, sleep, usFromMs, z } from 'assay/plugin';
+import { callOnce, type NatsConnection, NatsError } from './connection.js';
+
+export const STREAM = 'KV_assay';
+export const MOST_REPLICAS = 5;
+
+const SUBJECTS = '$KV.assay';
+const NO_MESSAGE = { code: 10037, status: 404 } as const;
+
+export interface Entry {
+  readonly text: string;
+  readonly revision: number;
+}
+
+const storedSchema = z.object({ message: z.object({ seq: z.number(), data: z.string().default('') }) });
+
+/** Retries, because the servers refuse or ignore the request until they have found each other and elected a leader. */
+export async function createBucket(context: SetUpContext<{ readonly history?: number }>): Promise<void> {
+  const { requests, nodes, clock, options } = context;
+  const body = {
+    name: STREAM,
+    subjects: [`${SUBJECTS}.>`],
+    num_replicas: Math.min(nodes.length, MOST_REPLICAS),
+    max_msgs_per_subject: options.history ?? 1,
+    storage: 'file',
+    discard: 'new',
+    allow_direct: true,
+    allow_rollup_hdrs: true,
+  };
+  for (;;) {
+    try {
+      return await callOnce(requests, 'n1', { api: `STREAM.CREATE.${STREAM}`, body });
+    } catch (error) {
+      if (!(error instanceof NatsError || messageOf(error).startsWith('no answer'))) throw error;
+      await sleep(clock, usFromMs(250));
+    }
+  }
+}
+
+/** @param revision if given, the write succeeds only if that is the key's latest. A missing key has 0. */
+export async function put(connection: NatsConnection, key: string, text: string, revision?: number): Promise<void> {
+  const condition = revision === undefined ? undefined : `Nats-Expected-Last-Subject-Sequence: ${revision}`;
+  await connection.call(subjectOf(key), text, condition);
+}
+
+export async function getFromLeader(connection: NatsConnection, key: string): Promise<Entry | undefined> {
+  try {
+    const answer = await connection.call(`$JS.API.STREAM.MSG.GET.${STREAM}`, { last_by_subj: subjectOf(key) });
+    const { seq, data } = storedSchema.parse(answer).message;
+    return { text: Buffer.from(data, 'base64').toString(), revision: seq };
+  } catch (error) {
+    if (error instanceof NatsError && error.code === NO_MESSAGE.code) return undefined;
+    throw error;
+  }
+}
+
+export async function getFromAnyReplica(connection: NatsConnection, key: string): Promise<Entry | undefined> {
+  const { status, headers, body } = await connection.request(`$JS.API.DIRECT.GET.${STREAM}.${subjectOf(key)}`);
+  if (status === NO_MESSAGE.status) return undefined;
+  if (status !== undefined) throw new NatsError(status, headers.trim());
+  return { text: body, revision: Number(/^Nats-Sequence: (\d+)/m.exec(headers)?.[1]) };
+}
+
+function subjectOf(key: string): string {
+  if (/^[-/=\w]+(\.[-/=\w]+)*$/.test(key)) return `${SUBJECTS}.${key}`;
+  throw new Error(`not sent: NATS takes only letters, digits and -/=_. in a key, not ${JSON.stringify(key)}`);
+}

@@ -1,0 +1,63 @@
+import { majority, type NodeId, type NodeStatus, type Requests } from 'assay/plugin';
+import { type Group, readGroups, readOwnName, readRaftState } from './monitoring.js';
+import { nodeNamed } from './names.js';
+
+const ROLES: Readonly<Record<string, NodeStatus['role']>> = {
+  LEADER: 'leader',
+  CANDIDATE: 'candidate',
+  FOLLOWER: 'follower',
+};
+
+/** Three heartbeats, and less than the shortest election timeout. */
+const IN_TOUCH_NS = 3e9;
+
+/** The clusters in which a server is newer than 2.9, so that it is worth asking for the Raft state first. */
+const newer = new WeakSet<Requests>();
+
+/**
+ * A server's place in the Raft group of the bucket. It has no `members`: the meta group can change them without an entry
+ * in this group's log, so correct servers may differ at one index.
+ */
+export async function readStatus(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
+  if (!newer.has(requests)) {
+    const status = await readRole(requests, node, nodes);
+    if (!newer.has(requests)) return status;
+  }
+  const raft = await readRaftState(requests, node);
+  if (raft === 'silent') return { up: false };
+  if (raft === 'untold') return await readRole(requests, node, nodes);
+  const role = ROLES[raft.state];
+  if (!role) return { up: true };
+  const leader = role === 'leader' ? node : nodeNamed(raft.peers[raft.leader]?.name);
+  return {
+    up: true,
+    role,
+    ...(leader && nodes.includes(leader) && { leader }),
+    term: raft.term,
+    // A server lowers its `committed` on purpose, to apply a snapshot again.
+    commitIndex: raft.applied,
+    lastIndex: raft.pindex,
+  };
+}
+
+/**
+ * The status of a server that tells no term. A leader that is cut off keeps its title for up to 20 s, and nothing would
+ * tell it from its successor. So it counts as the leader only while it hears from a majority.
+ */
+async function readRole(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
+  const groups = await readGroups(requests, node);
+  if (groups?.bucket?.raft_group) newer.add(requests);
+  if (!groups?.bucket?.leader) return { up: groups !== undefined };
+  const { bucket } = groups;
+  const leader = nodes.find((each) => each === nodeNamed(bucket.leader));
+  // A user's adapter may name the servers differently.
+  const leads = leader ? leader === node : (await readOwnName(requests, node)) === bucket.leader;
+  if (leads && !hearsMajority(bucket)) return { up: true };
+  return { up: true, role: leads ? 'leader' : 'follower', ...(leader && { leader }) };
+}
+
+function hearsMajority({ replicas }: Group): boolean {
+  return (
+    1 + replicas.filter(({ active }) => active > 0 && active < IN_TOUCH_NS).length >= majority(1 + replicas.length)
+  );
+}

@@ -1,0 +1,90 @@
+import { fullNats, fullZookeeper, nats, zookeeper } from 'assay/systems';
+import { describe, expect, it } from 'vitest';
+import type { System } from '../../../src/core/contracts/system.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import type { Requests } from '../../../src/core/ports/requests.js';
+import { standInFor } from '../../../src/guests/clients/stand-in.js';
+import { natsClient } from '../../../src/systems/nats/client.js';
+import { Padding } from '../../../src/systems/nats/padding.js';
+import { readStatus } from '../../../src/systems/nats/status.js';
+
+const clock = { nowUs: () => 0, wallMs: () => 0, setTimer: () => undefined, clearTimer: () => {} };
+const NODES = ['n1', 'n2', 'n3'];
+
+function contextWith(requests: Requests) {
+  const options = { reads: 'confirmed', paddingBytes: 0, fillsLog: true } as const;
+  const address = () => expect.unreachable();
+  return { options, nodes: ['n1'], requests, address, clock, random: new Random(1), id: 'c0', timeoutMs: 1000 };
+}
+
+/** A server that gives these answers in turn, each of them twice, as two leaders would. */
+function answering(...answers: object[]): Requests {
+  return {
+    request: () => expect.unreachable(),
+    connect(_node, _port, { onOpen, onData }) {
+      const send = (text: string) => queueMicrotask(() => onData(Buffer.from(text)));
+      queueMicrotask(onOpen);
+      send('INFO {}\r\nPONG\r\n');
+      const write = (bytes: Uint8Array) => {
+        const inbox = /^H?PUB \S+ (\S+)/.exec(Buffer.from(bytes).toString())?.[1];
+        const body = inbox && JSON.stringify(answers.shift());
+        if (body) send(`PING\r\nMSG ${inbox} 1 ${body.length}\r\n${body}\r\n`.repeat(2));
+      };
+      return { clock, write, close: () => {} };
+    },
+  };
+}
+
+/** A server whose monitoring port shows this body at the paths that begin with `page`. */
+function showing(page: string, body: object): Requests {
+  return {
+    request: async (_, { path }) => ({ kind: 'answered', status: 200, body: path.startsWith(page) ? body : '' }),
+  };
+}
+
+describe('the adapter of nats', () => {
+  it.each([
+    ['wrong last sequence: 8', 'fail', 10071],
+    ['wrong last sequence: 6', 'info', 10071],
+    ['wrong last sequence', 'info', 10164],
+  ])('takes "%s" after a swap of revision 7 for %s', async (description, type, code) => {
+    const stored = (seq: number, value: string) => ({ message: { seq, data: btoa(value) } });
+    const requests = answering(stored(7, '1'), { error: { err_code: code, description } }, stored(8, '2'), {});
+    expect(await natsClient(contextWith(requests)).invoke({ f: 'cas', key: 'k', value: [1, 2] })).toMatchObject({
+      type,
+    });
+  });
+
+  it('fills the log with 30 MB, however many clients write for however long', () => {
+    let nowUs = 0;
+    const context = { ...contextWith(answering()), clock: { ...clock, nowUs: () => nowUs } };
+    let bytes = 0;
+    for (; nowUs < 300e6; nowUs += 100_000) bytes += new Padding(context).next().length;
+    expect(bytes).toBe(30e6);
+  });
+
+  it('reports a term, an index that a replayed snapshot does not lower, and a leader that has a new name', async () => {
+    const peers = { x: { name: 'n2-since-2025', known: true } };
+    const group = { state: 'FOLLOWER', term: 3, committed: 8, applied: 7, pindex: 9, leader: 'x', peers };
+    const accounts = [{ stream_detail: [{ name: 'KV_assay', cluster: { raft_group: 'group' } }] }];
+    const status = await readStatus(showing('/', { $G: { group }, now: '', account_details: accounts }), 'n1', NODES);
+    expect(status).toEqual({ up: true, role: 'follower', leader: 'n2', term: 3, commitIndex: 7, lastIndex: 9 });
+  });
+
+  it.each([
+    [1, 'leader'],
+    [4, undefined],
+  ])('gives a leader of 2.9 that has heard nobody for %i s the role %s', async (seconds, role) => {
+    const replicas = ['n2', 'n3'].map((name) => ({ name, current: true, active: seconds * 1e9 }));
+    const accounts = [{ stream_detail: [{ name: 'KV_assay', cluster: { leader: 'n1', replicas } }] }];
+    expect((await readStatus(showing('/jsz', { now: '', account_details: accounts }), 'n1', NODES)).role).toBe(role);
+  });
+});
+
+it.each([fullNats, fullZookeeper] as System[])('$name needs no process for its clients', async (system) => {
+  expect(await standInFor(system, system.options.parse({}), { path: 'unused', isBuiltIn: true })).toBe(system);
+});
+
+it.each([nats, zookeeper] as System[])('a copy of $name inherits nothing that needs our command', (system) => {
+  expect(system.changeMembership ?? system.usesOnlyRequests ?? system.options.shape.release).toBeUndefined();
+});
