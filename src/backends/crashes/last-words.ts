@@ -73,8 +73,8 @@ function inUsualForm(condition: string): string {
   return condition.replace(/ ?(==|!=|(?<!-)>=?) ?/, ' $1 ').replace(/^(0|-1) (==|!=) (.+)/, '$3 $2 $1');
 }
 
-export function tellsOfLostConnection(words: string): boolean {
-  return !isAssertion(words) && LOST_CONNECTION.some((said) => said.test(words));
+export function tellsOfLostConnection(...lines: readonly string[]): boolean {
+  return !lines.some(isAssertion) && lines.some((line) => LOST_CONNECTION.some((said) => said.test(line)));
 }
 
 /** Whether the words fit a client whose server is down or cut off. */

@@ -168,7 +168,7 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
     panic?.kind !== 'whole-process' &&
     !panic?.isNamed &&
     !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
-  return isOfThread && manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection) ? 'lost-connection' : undefined;
+  return isOfThread && manner === 'panic' && tellsOfLostConnection(...wordsOf(crash)) ? 'lost-connection' : undefined;
 }
 
 /**

@@ -133,10 +133,9 @@ export class LagUnderLoad {
     follower.halt ??= { sinceUs: nowUs, goal: target, limitUs: this.limitUsOf(follower) };
     const { halt } = follower;
     if (!this.isOverdue(follower, halt) || this.anomalies.some(({ nodes }) => nodes?.includes(node))) return;
-    // A leader need not tell idle followers of a commit, and a new one begins its snapshot again.
+    // A leader need not tell idle followers of a commit.
     const hasLoad = this.committed.sinceUs > nowUs - halt.limitUs / 2;
-    if (hasLoad && this.leadership.sinceUs < nowUs - this.patienceUs)
-      this.anomalies.push(anomalyOf(node, follower, halt));
+    if (hasLoad) this.anomalies.push(anomalyOf(node, follower, halt));
   }
 
   private limitUsOf({ keptUpUs, target }: Follower): Micros {
@@ -146,6 +145,8 @@ export class LagUnderLoad {
   }
 
   private isOverdue({ answeredUs }: Follower, { sinceUs, limitUs }: Halt): boolean {
+    // A new leader begins its snapshot again.
+    if (this.leadership.sinceUs >= answeredUs - this.patienceUs) return false;
     return this.health.usableUs(Math.max(sinceUs, this.health.tcp.untilUs), answeredUs) > limitUs;
   }
 }

@@ -57,6 +57,9 @@ export class Configurations {
     const { readings } = this.stretchOf(node, given, timeUs);
     const { inForce } = this.faults.timeline;
     if (inForce.some(({ fault }) => hasTrait(fault.kind, 'stalls') && nodesOf(fault).includes(node))) return;
+    const [oldest] = readings;
+    // Excused readings must not displace those that count.
+    if (oldest && this.excuseFor({ node, timeUs }) && !this.excuseFor({ node, ...oldest })) return;
     if (readings.push({ index: given.asOfIndex, timeUs }) > KEPT.readings) readings.shift();
   }
 
@@ -114,16 +117,19 @@ export class Configurations {
   private claimOf(stretch: Stretch): Claim | undefined {
     const { faults } = this;
     const { node, readings, fromIndex } = stretch;
-    const confirmed = readings.findLast(({ index, timeUs: fromUs }) => {
+    const isConfirmed = ({ index, timeUs: fromUs }: Reading): boolean => {
       const toUs = readings.find(({ timeUs }) => timeUs >= fromUs + CONFIRMED_AFTER_US)?.timeUs;
       if (index < fromIndex || toUs === undefined) return false;
       const wasStalled = faults.timeline.had({ trait: 'stalls', node, fromUs, toUs });
       return !wasStalled && faults.longestFreeUs(node, fromUs, toUs) >= CONFIRMED_AFTER_US;
-    });
+    };
+    const confirmed =
+      readings.findLast((each) => !this.excuseFor({ node, ...each }) && isConfirmed(each)) ??
+      readings.findLast(isConfirmed);
     return confirmed && { ...stretch, ...confirmed };
   }
 
-  private excuseFor({ node, timeUs }: Claim): MarkReason | undefined {
+  private excuseFor({ node, timeUs }: Pick<Claim, 'node' | 'timeUs'>): MarkReason | undefined {
     const { faults } = this;
     return faults.excuse('alters-state', node, timeUs) ?? (faults.mayHaveLost(timeUs) ? 'lossy-design' : undefined);
   }

@@ -11,7 +11,7 @@ export interface ReportedMembers {
   readonly learners?: readonly MemberId[] | undefined;
   /**
    * A committed index up to which the configuration reflects every change. The applied index is such an index in every
-   * design. It need not be read at the same instant as the other fields.
+   * design. It need not be read at the same instant as the other fields, but those may trail it by only 200 ms.
    */
   readonly asOfIndex: number;
   /**

@@ -314,7 +314,7 @@ export class GuestNode extends SimNode {
     this.lastBoot = undefined;
     if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
     const { bytes, each } = this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`), aimed);
-    this.cluster.volumes?.losePower(this.id, damage, this.disk.isOlder);
+    this.cluster.volumes?.losePower(this.id, damage);
     this.cluster.options.onDiskLoss?.(this.disk.nowUs, this.id, each);
     return bytes;
   }

@@ -26,7 +26,7 @@ export class Volumes {
   constructor(machines: readonly TiedMachine[], { world, options }: Surroundings) {
     const random = options.random.fork('volumes');
     this.all = ownedVolumes(machines).map(
-      (volume) => new SharedVolume(volume, world, random.fork(volume.name), options.onNote),
+      (volume) => new SharedVolume(volume, world, random.fork(volume.name), options.onNote, options.isOlderDisk),
     );
   }
 
@@ -93,8 +93,8 @@ export class Volumes {
     for (const volume of this.all) volume.wasRestored(machine);
   }
 
-  losePower(id: MachineId, damage: readonly PowerDamage[], isOlder: boolean): void {
-    for (const volume of this.all) volume.losePower(id, damage, isOlder);
+  losePower(id: MachineId, damage: readonly PowerDamage[]): void {
+    for (const volume of this.all) volume.losePower(id, damage);
   }
 
   private mountsOf(id: MachineId): Omit<Mounted, 'path'>[] {

@@ -20,7 +20,7 @@ const MOST_NAMED = 3;
 export class LossWords {
   private readonly lastWhy = { metadata: '', bytes: '' };
 
-  /** What one disk lost in one power failure: "the unsynced bytes 512 to 1,023 of wal (ext4 and XFS could lose them)" */
+  /** What one disk lost in one power failure: "the unsynced bytes 512 to 1,023 of wal (ext4 could lose them)" */
   describe(losses: readonly DiskLoss[]): string {
     const told = suspectsAmong(losses)
       .slice(0, MOST_NAMED)
@@ -64,7 +64,7 @@ function whatOf(loss: DiskLoss): string {
   const { bytes, from, to, hasGap } = loss;
   const range = `${grouped(from)} to ${grouped(to - 1)}`;
   const what = bytes === to - from ? `the unsynced bytes ${range}` : `${count(bytes, 'unsynced byte')} from ${range}`;
-  return `${what} of ${file}${hasGap ? ', although some later bytes survived' : ''}`;
+  return `${what} of ${file}${hasGap ? ", although later bytes or the file's new size survived" : ''}`;
 }
 
 function whyOf(loss: DiskLoss): string {
@@ -74,5 +74,5 @@ function whyOf(loss: DiskLoss): string {
   }
   if (loss.isOnlyPosix) return 'POSIX allows that; ext4 and XFS give stronger guarantees';
   // Ext4 and btrfs flush a file before it replaces another by rename, and btrfs never overwrites in place.
-  return `${loss.hasReplaced ? 'XFS' : loss.hasGap ? 'ext4 and XFS' : 'ext4, XFS and btrfs'} could lose them`;
+  return `${loss.hasReplaced ? 'XFS' : loss.hasGap ? 'ext4' : 'ext4, XFS and btrfs'} could lose them`;
 }

@@ -7,6 +7,9 @@ import type { GuestLog } from '../../guests/hosting/guest-log.js';
 import type { ClientFailure } from './failures.js';
 import type { Lines, Request, Said } from './lines.js';
 
+/** Begins the names of the clients that ask for statuses and change the cluster. */
+export const OPERATOR = 'operator';
+
 const MOST_BYTES = { stdout: 2 ** 26, stderr: 2 ** 16 } as const;
 const KEPT = { lines: 100, characters: 300, answers: 1000 } as const;
 
@@ -160,7 +163,8 @@ export class ClientProcess {
       `did not answer a ${request.f} within ${formatDuration(clock.nowUs() - sentUs)}, although its timeout was ${formatDuration(usFromMs(request.timeoutMs))}`;
     waiting.done = undefined;
     waiting.timer = clock.setTimer(usFromMs(HUNG_MS), () => this.end('hung', what()));
-    onFailure(this.failure('late', what(), sentUs));
+    // A late status keeps no operation of the workload waiting, so it must not excuse an outage.
+    if (!request.client.startsWith(OPERATOR)) onFailure(this.failure('late', what(), sentUs));
     done?.({ type: 'info', error: 'the client program did not answer in time' }, { isLost: true });
   }
 

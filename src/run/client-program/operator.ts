@@ -7,7 +7,7 @@ import { isObject } from '../../core/kernel/is-object.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { MembershipReply } from '../../core/ports/membership.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
-import type { ClientProcess } from './client-process.js';
+import { type ClientProcess, OPERATOR } from './client-process.js';
 
 /** For a status, and for a change of the members or the leader. */
 const TIMEOUT_MS = { status: 1000, change: 5000 } as const;
@@ -18,7 +18,8 @@ const statusSchema = z.looseObject({
   role: z
     .string()
     .toLowerCase()
-    .pipe(z.enum(['leader', 'candidate', 'follower']))
+    // Libraries have further roles, such as learner. Those are left out.
+    .transform((role) => ['leader', 'candidate', 'follower'].find((known) => known === role))
     .optional(),
   leader: z.string().optional(),
   term: z.number().optional(),
@@ -85,7 +86,7 @@ export class ProgramOperator implements Operator {
     const process = this.process();
     if (!process?.isReady) return Promise.resolve({ type: 'fail', error: 'the client program is not running' });
     const idle = getOrAdd(this.idle, node, () => []);
-    const client = idle.pop() ?? `operator${++this.clients}`;
+    const client = idle.pop() ?? `${OPERATOR}${++this.clients}`;
     const address = this.addresses.get(node) as string;
     const timeoutMs = operation.f === 'status' ? TIMEOUT_MS.status : TIMEOUT_MS.change;
     const request = { ...operation, client, timeoutMs, nodes: [address], node: address, prepared: asJson(prepared) };

@@ -262,6 +262,11 @@ const CORRECTIONS: readonly Correction[] = [
       ('power' in counts.faults || 'disk-full' in counts.faults) &&
       !keepsOlderDisk(options),
   },
+  {
+    revision: EXT4,
+    what: 'when mapped and preallocated files are written, and the date at which the clocks start',
+    affects: ({ facts, options }) => facts.systemCalls !== undefined && !keepsOlderDisk(options),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -22,5 +22,6 @@ it.each<[string, string, RunEvent[]]>([
 });
 
 it('an assertion that mentions a connection tells of no lost one', () => {
+  expect(tellsOfLostConnection('java.lang.AssertionError', 'Caused by: java.net.SocketException')).toBe(false);
   expect(tellsOfLostConnection('AssertionError: two votes after a connection reset')).toBe(false);
 });

@@ -1,5 +1,6 @@
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { longEnough } from '../../calibration/calibrate.js';
+import { asMs } from '../../drawing/option-space.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
 import { type SteadyFault, steadyFaults } from '../../drawing/schedules/steady-faults.js';
 
@@ -31,4 +32,9 @@ export async function steadyRun(possible: PossibleRuns, number: number, seed: nu
   const run =
     due && (await possible.tolerable(longEnough({ ...plain, ...due.run(plain.operationTimeoutMs) }, target.catalogue)));
   return run?.nemeses.length ? run : undefined;
+}
+
+/** Whether the run has the form of a {@link steadyRun}. It would judge no outage if it were shorter. */
+export function isSteady({ rate, timeLimitMs, nemeses: [first] }: RunOptions): boolean {
+  return rate === RATE && first?.options.duration === asMs(timeLimitMs);
 }

@@ -17,8 +17,9 @@
 #define PATIENCE_MS 900
 
 // A version is a counter and then the value. It is compared as a string.
+// Its size divides that of a sector, so a power failure leaves a record whole or zeroed.
 typedef struct {
-  char key[32], version[48], value[32];
+  char key[32], version[48], value[48];
 } Copy;
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
@@ -136,7 +137,8 @@ int main(int count, char **arguments) {
   journal = open("/assay/data/journal", O_RDWR | O_CREAT | O_APPEND, 0644);
   if (journal < 0 || fsync(open("/assay/data", O_RDONLY)) < 0) return 1;
   off_t length = 0;
-  for (Copy copy; read(journal, &copy, sizeof copy) == sizeof copy; length += sizeof copy) *slot_of(copy.key) = copy;
+  for (Copy copy; read(journal, &copy, sizeof copy) == sizeof copy && *copy.key; length += sizeof copy)
+    *slot_of(copy.key) = copy;
   if (ftruncate(journal, length) < 0 || fsync(journal) < 0) return 1;
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8080)};
   int listener = socket(AF_INET, SOCK_STREAM, 0);

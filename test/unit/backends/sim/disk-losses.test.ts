@@ -104,7 +104,7 @@ it('lost bytes are told by their file and their place', () => {
     'the unsynced bytes 512 to 1,535 of wal (ext4, XFS and btrfs could lose them)',
   ]);
   expect(told(['sectors'], 1, overwrite)).toContain(
-    'the unsynced bytes 512 to 1,023 of wal, although some later bytes survived (ext4 and XFS could lose them)',
+    "the unsynced bytes 512 to 1,023 of wal, although later bytes or the file's new size survived (ext4 could lose them)",
   );
   const append = (system: FileSystem) => system.putFile('/wal', new Uint8Array(), 0).append(9, Uint8Array.of(1, 1));
   expect(told(['appends'], 1, append)).toContain(

@@ -45,6 +45,11 @@ describe('the members that the nodes report', () => {
     expect(markAfter([LEADER, FOLLOWER, ...later])).toBe('members-differ');
   });
 
+  it('stay a violation if the node is removed later', () => {
+    const removed = fault(10, 20, { kind: 'remove-member', nodes: ['n2'], wipe: true });
+    expect(markAfter([LEADER, FOLLOWER, removed, twice(11, 'n2', ABANDONED)])).toBe('members-differ');
+  });
+
   it('are compared only at the same index without `sinceIndex`', () => {
     const first = twice(1, 'n1', { voters: [1, 2], learners: [3], asOfIndex: 7 });
     expect(markAfter([first, twice(1, 'n2', { voters: [1, 2], asOfIndex: 7 })])).toBe('members-differ');

@@ -173,7 +173,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
           return takeLog(guests.n1).filter((line) => !/done|0 s/.test(line));
         };
         expect(await under({})).toEqual([]);
-        expect(await under({ full: 1 })).toEqual(['grow: No space left on device', 'create: No space left on device']);
+        expect(await under({ full: 1 })).toEqual(['grow: No space left on device']);
         expect(await under({ unreadable: 1 })).toEqual(['read: Input/output error']);
         expect(await under({ slowUs: 5e6 })).toEqual(['sync: 5 s']);
       }));
@@ -189,7 +189,8 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
         expect(await under({})).toBe('0 bits, msync: 0 s; grow: done');
         expect(guests.n1.flipBit()).toBeDefined();
         expect(await under({})).toBe('1 bits, msync: 0 s; grow: done');
-        expect(await under({ full: 1 })).toBe('0 bits, msync: 0 s; grow: No space left on device');
+        // As on ext4, a hole needs no space.
+        expect(await under({ full: 1 })).toBe('0 bits, msync: 0 s; grow: done');
         expect(await under({ slowUs: 5e6 })).toBe('0 bits, msync: 5 s; grow: done');
         expect(await under({ unreadable: 1 })).toBe('mmap: Input/output error');
       }));

@@ -302,6 +302,15 @@ describe('a client program with `answers`', () => {
     expect(canAskStatus(asking, stage.address)).toBe(false);
   });
 
+  it('gets no blame for a role of its own, or for a late status', async () => {
+    const stage = await Stage.ready(asking);
+    const statuses = Promise.all([statusOn(stage), statusOn(stage)]);
+    stage.print('{"id":1,"type":"ok","value":{"role":"Learner"}}\n');
+    await stage.pass(2000);
+    expect(await statuses).toEqual([{ up: true }, { up: false }]);
+    expect(stage.program.conclude()?.summary ?? '').not.toMatch(/did not answer|wrong/);
+  });
+
   it('can give files to a joining node, or refuse the change', async () => {
     const stage = await Stage.ready(asking);
     const add = () =>

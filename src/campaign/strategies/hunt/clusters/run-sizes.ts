@@ -4,6 +4,7 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Cost } from '../../../drawing/measure-guests.js';
 import { asMs, msOf } from '../../../drawing/option-space.js';
 import type { TimeBudget } from '../../../time-budget.js';
+import { isSteady } from '../steady-runs.js';
 
 /**
  * The share of the budget that one run of guests may take: `first` initially, and never more than `most`. In between,
@@ -44,7 +45,7 @@ export class RunSizes {
     const bounds = { from: SHARES.first * budget.limitMs, to: SHARES.most * budget.limitMs };
     const allowedMs = Math.min(within(bounds, SHARES.ofSpent * budget.spentMs()), budget.leftMs() / 2);
     const expectedMs = msPerWork * workOf(costOf(run, 0));
-    if (expectedMs <= allowedMs) return run;
+    if (expectedMs <= allowedMs || (isSteady(run) && expectedMs <= budget.leftMs() / 2)) return run;
     const electionMs = timing?.leaderless ? 0 : (timing?.electionMs ?? 0);
     const leastMs = Math.max(LEAST.ms, LEAST.elections * electionMs);
     const shorter = shortened(run, Math.max(leastMs, (run.timeLimitMs * allowedMs) / expectedMs), electionMs);
