@@ -91,7 +91,7 @@ export class Circumstances {
   private told(anomaly: Anomaly, checker: string): Anomaly {
     const answers = this.whoAnswered(anomaly);
     const during = this.faultsDuring(anomaly);
-    const scene = this.sceneOf(anomaly);
+    const scene = this.sceneOf(anomaly, checker);
     const [losses, staleFiles] = [this.disks.describeLoss(scene), this.disks.staleFiles(scene)];
     const faults =
       [during, this.lastHold(anomaly, during), this.disks.describeWipe(scene), losses].filter(Boolean).join(' ') ||
@@ -166,7 +166,10 @@ export class Circumstances {
       : `The answer came from ${node}; ${enumerated([...others].sort())} answered ${rest}.`;
   }
 
-  private sceneOf({ nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): Scene {
+  private sceneOf({ nodes = [], operations, fromUs, toUs = fromUs }: Anomaly, checker: string): Scene {
+    // The order of a cycle's transactions may come from any read, also from a later one at another node.
+    const wholeRun = { nodes: [], areAtFault: false, timeUs: Number.POSITIVE_INFINITY };
+    if (checker === 'transactions' && this.disks.staleFiles(wholeRun).length > 0) return wholeRun;
     const areAtFault = nodes.length > 0;
     const own = areAtFault ? nodes : operations.flatMap((operation) => this.nodeOf(operation) ?? []);
     return { nodes: own, areAtFault, timeUs: toUs ?? Number.POSITIVE_INFINITY };

@@ -59,6 +59,7 @@ export class DiskDamage {
     const words = new LossWords();
     const disks = before
       .filter(({ timeUs }) => timeUs === last.timeUs)
+      .sort((left, right) => Number(right.lost.some(leftStaleFile)) - Number(left.lost.some(leftStaleFile)))
       .map(({ node, lost }) => `the disk of ${node} lost ${words.describe(lost)}`);
     const more = new Set(before.map(({ timeUs }) => timeUs)).size - 1;
     const also = more > 0 ? ` Disks also lost data in ${count(more, 'other power failure')}.` : '';

@@ -1,6 +1,6 @@
 import { Random } from '../../../src/core/kernel/random.js';
 
-export const FILES = ['a', 'b', 'sub/c'] as const;
+const FILES = ['a', 'b', 'sub/c'] as const;
 
 const CHANGES = [
   'write',

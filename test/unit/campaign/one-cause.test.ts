@@ -77,10 +77,10 @@ describe('rules that a hunt has seen broken', () => {
   });
 
   it('are one if each follows the same undone rename of a file that was read, unless a wipe came between', () => {
-    const run = (kind: string, use: 'read' | 'stat', fault: Fault = KILL) => {
+    const run = (kind: string, use: 'read' | 'stat', fault: Fault = KILL, lossUs = 1) => {
       const circumstances = new Circumstances(undefined, true);
       const loss = { path: '/db', step: 'rename', ageUs: 1, isCommitted: false, uses: new Set([use]) } as const;
-      circumstances.onDiskLoss(1, 'n1', [{ kind: 'metadata', ...loss }]);
+      circumstances.onDiskLoss(lossUs, 'n1', [{ kind: 'metadata', ...loss }]);
       for (const phase of ['inject', 'heal'] as const)
         circumstances.observe({ ...FAULT, id: 0, nemesis: '', fault, phase, timeUs: 1e6 });
       return {
@@ -91,6 +91,8 @@ describe('rules that a hunt has seen broken', () => {
     const wiped = run('D', 'read', { kind: 'remove-member', nodes: ['n1'], wipe: false });
     expect(groupsOf(run('A', 'read'), run('B', 'read'), run('C', 'stat'), wiped)).toEqual([['A', 'B'], ['C'], ['D']]);
     expect(groupsOf(run('A', 'read'), run('B', 'read'), run('B', 'stat'))).toEqual([['A'], ['B']]);
+    const early = ['B', 'transactions'].map((kind) => run(kind, 'read', KILL, 9e6));
+    expect(groupsOf(run('A', 'read'), ...early)).toEqual([['A', 'transactions'], ['B']]);
     expect(wiped.checks[0]?.anomalies[0]?.circumstances?.faults).toMatch(/n1 rejoined with a wiped disk.$/);
   });
 
