@@ -143,7 +143,8 @@ describe('a certification of a server in the simulator', () => {
   ])('ends as %s if every run does', async (verdict, ending) => {
     const { record, requests } = await certified({ decide: () => ending });
     expect(record).toMatchObject({ verdict, finished: true });
-    expect(requests.length).toBeLessThan(12);
+    // The runs with a lasting fault are planned in advance.
+    expect(requests.filter(({ title }) => !title.includes(' stays ')).length).toBeLessThan(11);
   });
 
   inTurn(it)('says what it lacks when its budget has run out, and gathers just that when it is resumed', async () => {

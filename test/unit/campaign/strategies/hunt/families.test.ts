@@ -216,9 +216,9 @@ describe('a hunt', () => {
         return { situations: [], ...result(options, hash) };
       },
     );
-    // One lane learns as much from 60 runs as a whole hunt does from 480.
+    // One lane learns as much from 120 runs as a whole hunt does from 960.
     const shard = { index: 1, of: 8 };
-    await hunt({ ...RAFT, seed: 1 }, await smallEnvironment({ catalogue, pool, runs: from + 480, shard }));
+    await hunt({ ...RAFT, seed: 1 }, await smallEnvironment({ catalogue, pool, runs: from + 960, shard }));
     return late.filter((run) => has(run, name)).length / late.length;
   }
 
