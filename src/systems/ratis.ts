@@ -1,3 +1,4 @@
+import { installJava } from './shared/java.js';
 import { defineSystem, flag, wholeNumber, z } from 'assay/plugin';
 import { changeMembership, transferLeadership } from './line-store/administration.js';
 import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
@@ -8,10 +9,6 @@ import { oneRelease, Releases, releaseOption } from './shared/releases.js';
 const RELEASE = '3.3.0';
 
 const ELECTION_TIMEOUT_MS = { min: 500, max: 1000 };
-
-/** Java's package needs a folder for manuals, which small images lack. */
-const INSTALL_JAVA = `mkdir -p /usr/share/man/man1 && apt-get update -q
-apt-get install -q -y --no-install-recommends openjdk-17-jre-headless`;
 
 /** Most of a hunt's CPU time goes into starting JVMs. These flags make that cheaper. */
 const JAVA_FLAGS = [
@@ -25,7 +22,7 @@ const JAVA_FLAGS = [
 const releases = new Releases({
   program: { folder: 'ratis', package: 'org.apache.ratis:ratis-server' },
   path: '/opt/ratis',
-  needs: (path) => ({ run: [INSTALL_JAVA, `ls ${path}/ratis-server*.jar`] }),
+  needs: (path) => ({ run: [installJava(), `ls ${path}/ratis-server*.jar`] }),
 });
 
 const optionsSchema = z

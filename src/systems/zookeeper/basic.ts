@@ -1,11 +1,11 @@
+import { installJava } from '../shared/java.js';
 import { type CommandContext, defineSystem, type NodeCommand, wholeNumber, z } from 'assay/plugin';
 import { changedSettings } from '../shared/changed-settings.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from '../shared/own-server.js';
 import { npmClient } from './npm-client.js';
 
-/** Installs the server of Debian's `zookeeperd`. Java's package needs a folder for manuals, which small images lack. */
-export const INSTALL = `mkdir -p /usr/share/man/man1 && apt-get update -q
-apt-get install -q -y --no-install-recommends openjdk-17-jre-headless libzookeeper-java`;
+/** Installs the server of Debian's `zookeeperd`. */
+export const INSTALL = installJava('libzookeeper-java');
 const JARS = ['zookeeper', 'slf4j-simple', 'servlet-api'].map((name) => `/usr/share/java/${name}.jar`);
 const JAVA_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 /** The folder in the image to which `--bin` is copied. */
