@@ -6,7 +6,7 @@ import { changeMembers, OPERATOR } from './nats/membership.js';
 import { nameFile } from './nats/names.js';
 import { createWithLibrary } from './nats/npm-client.js';
 import { stepDown } from './nats/transfer.js';
-import { BASIC } from './shared/basic-option.js';
+import { BASIC, FIXED_MEMBERS } from './shared/basic-option.js';
 import { DEBIAN, oneRelease, Releases, releaseOption } from './shared/releases.js';
 
 /** Clients need no login as long as the system account is the only one. */
@@ -51,6 +51,7 @@ export default defineSystem({
   // An election timeout lasts from 4 to 9 s.
   steadiness: () => ({ electionMs: 9000 }),
   varies: ['history', 'fillsLog'],
+  mayFailUnder: (options) => ({ ...basic.mayFailUnder?.(options), ...(options.basic && FIXED_MEMBERS) }),
   limits: { usesOnlyRequests: (options) => !options.basic },
   administration: {
     transferLeadership: stepDown,

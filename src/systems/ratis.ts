@@ -1,9 +1,9 @@
-import { installJava } from './shared/java.js';
 import { defineSystem, flag, wholeNumber, z } from 'assay/plugin';
 import { changeMembership, transferLeadership } from './line-store/administration.js';
 import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
+import { installJava } from './shared/java.js';
 import { oneRelease, Releases, releaseOption } from './shared/releases.js';
 
 const RELEASE = '3.3.0';

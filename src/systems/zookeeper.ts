@@ -1,5 +1,5 @@
 import { type ContainerNode, defineSystem } from 'assay/plugin';
-import { BASIC } from './shared/basic-option.js';
+import { BASIC, FIXED_MEMBERS } from './shared/basic-option.js';
 import { DEBIAN, oneRelease, Releases, releaseOption } from './shared/releases.js';
 import basic, { INSTALL, RELEASE, serverCommand } from './zookeeper/basic.js';
 import { zookeeperClient } from './zookeeper/client.js';
@@ -49,7 +49,10 @@ export default defineSystem({
     const members = status.leader && (await readMembers(requests, node));
     return { ...status, ...(members && { members }) };
   },
-  limits: { usesOnlyRequests: (options) => !options.basic },
+  limits: {
+    usesOnlyRequests: (options) => !options.basic,
+    mayFailUnder: (options) => (options.basic ? FIXED_MEMBERS : {}),
+  },
   administration: {
     changeMembership: reconfigure,
     changeStages: ['learner'],

@@ -58,6 +58,8 @@ export interface ClientContext<Options, Prepared = unknown> {
    * Absent in the simulator.
    */
   readonly place?: number;
+  /** Set for a schedule that was recorded when `connectedClient` had no default for `refusals`. */
+  readonly isOfOlderSchedule?: true;
   /** Creates the client's keys. Present if the system's nodes have keys. */
   readonly identities?: Identities;
   /** Creates a client in the running program. Present if the adapter's `client` is a {@link ProgramOfClient}. */

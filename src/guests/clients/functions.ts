@@ -14,7 +14,10 @@ export interface NodePorts {
   readonly ports: Readonly<Record<string, number>>;
 }
 
-export type ClientSettings = Pick<ClientContext<unknown>, 'id' | 'nodes' | 'timeoutMs' | 'home' | 'place'> & {
+export type ClientSettings = Pick<
+  ClientContext<unknown>,
+  'id' | 'nodes' | 'timeoutMs' | 'home' | 'place' | 'isOfOlderSchedule'
+> & {
   readonly seed: number;
 };
 

@@ -22,6 +22,9 @@ import { describeFault } from '../../results/words/describe-fault.js';
 import { DiskDamage, type Scene } from './disk-damage.js';
 import { LastReports } from './last-reports.js';
 
+/** Cycles of transactions. The load soon moves on to other keys, so no much later read shows their order. */
+const CYCLE = { kinds: /^G(0|1c|2|-)/, provenWithinUs: 30_000_000 } as const;
+
 /** How many faults a sentence names at most, and the maximum length of each. */
 const MOST_NAMED = 3;
 const LONGEST_FAULT = 60;
@@ -91,7 +94,7 @@ export class Circumstances {
   private told(anomaly: Anomaly, checker: string): Anomaly {
     const answers = this.whoAnswered(anomaly);
     const during = this.faultsDuring(anomaly);
-    const scene = this.sceneOf(anomaly, checker);
+    const scene = this.sceneOf(anomaly);
     const [losses, staleFiles] = [this.disks.describeLoss(scene), this.disks.staleFiles(scene)];
     const faults =
       [during, this.lastHold(anomaly, during), this.disks.describeWipe(scene), losses].filter(Boolean).join(' ') ||
@@ -166,10 +169,10 @@ export class Circumstances {
       : `The answer came from ${node}; ${enumerated([...others].sort())} answered ${rest}.`;
   }
 
-  private sceneOf({ nodes = [], operations, fromUs, toUs = fromUs }: Anomaly, checker: string): Scene {
+  private sceneOf({ kind, nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): Scene {
     // The order of a cycle's transactions may come from any read, also from a later one at another node.
-    const wholeRun = { nodes: [], areAtFault: false, timeUs: Number.POSITIVE_INFINITY };
-    if (checker === 'transactions' && this.disks.staleFiles(wholeRun).length > 0) return wholeRun;
+    const ofCycle = { nodes: [], areAtFault: false, timeUs: (toUs ?? 0) + CYCLE.provenWithinUs };
+    if (CYCLE.kinds.test(kind) && this.disks.staleFiles(ofCycle).length > 0) return ofCycle;
     const areAtFault = nodes.length > 0;
     const own = areAtFault ? nodes : operations.flatMap((operation) => this.nodeOf(operation) ?? []);
     return { nodes: own, areAtFault, timeUs: toUs ?? Number.POSITIVE_INFINITY };

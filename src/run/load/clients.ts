@@ -9,6 +9,7 @@ import { processesOf } from '../../results/store/run-record.js';
 import type { InjectorContext } from '../faults/fault-injector.js';
 import { listedOperations } from '../faults/play-schedule.js';
 import type { RunPlan } from '../plan/plan-run.js';
+import { keepsOlderDisk } from '../record/corrections.js';
 import type { RunContext } from '../run-context.js';
 import { asDrawn } from './aimed.js';
 import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
@@ -166,7 +167,17 @@ export class Clients {
     const { plan, hooks } = this.run;
     const { address, clock, requests, nodes, identities } = this.cluster;
     const random = this.run.random.fork('clients').fork(String(process));
-    const usual = withoutUndefined({ nodes, requests, address, clock, random, id: `c${process}`, identities });
+    const isOfOlderSchedule = keepsOlderDisk(plan.options) || undefined;
+    const usual = withoutUndefined({
+      nodes,
+      requests,
+      address,
+      clock,
+      random,
+      id: `c${process}`,
+      identities,
+      isOfOlderSchedule,
+    });
     return plan.system.client(
       Object.assign(usual, ...hooks.ask('clientContext'), own, { options: plan.systemOptions }),
     );

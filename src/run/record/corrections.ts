@@ -267,6 +267,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'when mapped and preallocated files are written, and the date at which the clocks start',
     affects: ({ facts, options }) => facts.systemCalls !== undefined && !keepsOlderDisk(options),
   },
+  {
+    revision: 16,
+    what: "the status of NATS, and its client's handling of a refusal",
+    affects: ({ options }) => options.system === 'nats',
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -29,7 +29,7 @@ redis.call(ARGV[1] == 'add' and 'sadd' or 'set', KEYS[1], ARGV[2])
 return 'done'`;
 
 /** Errors with which a server refuses a script before it runs (src/script.c and src/server.c of 7.0). */
-const REFUSALS = ['READONLY', 'LOADING', 'MASTERDOWN', 'NOREPLICAS', 'MISCONF'];
+const SURELY_NOT = ['READONLY', 'LOADING', 'MASTERDOWN', 'NOREPLICAS', 'MISCONF'];
 
 const ASK_AGAIN_US = 100_000;
 
@@ -68,7 +68,7 @@ export function redisClient(context: ClientContext<unknown>, { wait, staysLocal 
   return connectedClient(context, {
     connect: async (node) => new Connection(await connect(context.address(node)), staysLocal ? context : undefined),
     close: (connection) => connection.close(),
-    refusals: REFUSALS,
+    surelyNot: SURELY_NOT,
     invoke: (connection, operation) => connection.execute((redis) => perform(redis, operation, wait)),
   });
 }

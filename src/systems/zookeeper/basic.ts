@@ -1,6 +1,6 @@
-import { installJava } from '../shared/java.js';
 import { type CommandContext, defineSystem, type NodeCommand, wholeNumber, z } from 'assay/plugin';
 import { changedSettings } from '../shared/changed-settings.js';
+import { installJava } from '../shared/java.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from '../shared/own-server.js';
 import { npmClient } from './npm-client.js';
 

@@ -91,8 +91,8 @@ describe('rules that a hunt has seen broken', () => {
     const wiped = run('D', 'read', { kind: 'remove-member', nodes: ['n1'], wipe: false });
     expect(groupsOf(run('A', 'read'), run('B', 'read'), run('C', 'stat'), wiped)).toEqual([['A', 'B'], ['C'], ['D']]);
     expect(groupsOf(run('A', 'read'), run('B', 'read'), run('B', 'stat'))).toEqual([['A'], ['B']]);
-    const early = ['B', 'transactions'].map((kind) => run(kind, 'read', KILL, 9e6));
-    expect(groupsOf(run('A', 'read'), ...early)).toEqual([['A', 'transactions'], ['B']]);
+    const early = ['G1a', 'G-single'].map((kind) => run(kind, 'read', KILL, 9e6));
+    expect(groupsOf(run('A', 'read'), ...early)).toEqual([['A', 'G-single'], ['G1a']]);
     expect(wiped.checks[0]?.anomalies[0]?.circumstances?.faults).toMatch(/n1 rejoined with a wiped disk.$/);
   });
 

@@ -14,7 +14,7 @@ import { ClientProgram } from '../../../../src/run/client-program/client-program
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
 import raft from '../../../../src/systems/raft.js';
-import zookeeper from '../../../../src/systems/zookeeper.js';
+import zookeeper from '../../../../src/systems/zookeeper/basic.js';
 
 const READ = { f: 'read', key: 'k' };
 const WRITE = { f: 'write', key: 'k', value: 1 };
