@@ -241,7 +241,7 @@ function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
 }
 
 function messageOf(crash: CrashEvent): string {
-  const last = crash.reason === undefined ? lastWordsIn(crash.log) : lineBeforeAbort(crash);
+  const last = crash.reason === undefined ? (crash.exception?.[0] ?? lastWordsIn(crash.log)) : lineBeforeAbort(crash);
   return last === undefined ? (crash.reason ?? `exit code ${crash.exitCode}`) : tellLogLine(last);
 }
 

@@ -89,6 +89,13 @@ describe('the checker of crashes', () => {
     );
   });
 
+  it('quotes the exception of an excused exit, and not the end of its trace', async () => {
+    const exception = ['Caused by: java.io.IOException: Input/output error', '\tat kv.Log.flush(Log.java:9)'];
+    const exit = crash(1, { exception, log: [...exception, '\t... 10 more'] });
+    const result = await judge({ kind: 'note', timeUs: 1000, text: 'n3 stopped', excuse: 'bad-disk', crash: exit });
+    expect(result.marked).toMatchObject([{ message: exception[0] }]);
+  });
+
   it('marks a panic that repeats an excused assertion, and counts any other crash beside it', async () => {
     const said = {
       kind: 'assertion',
