@@ -41,7 +41,7 @@ const OWN_SIGNALS: Readonly<Record<string, RegExp>> = {
   SIGTRAP: /\bSIGTRAP\b/,
   SIGABRT: /\bSIGABRT\b|\bsignal:? \(?6\b/i,
 };
-const AROUND_FRAMES = /^\s+at |^\s*\.{3} \d+ (more|common frames)|^\W*(\w+ ){0,2}(stack ?|back)trace\W*$/i;
+const AROUND_FRAMES = /^\s+at |^\W*(\w+ ){0,2}(stack ?|back)trace\W*$/i;
 const PREPARES = /install|regist|ignor|handler for|setting up/i;
 
 /** A failed `CHECK` of glog and its kin. Only a space separates its condition from the program's message. */
