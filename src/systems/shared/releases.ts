@@ -45,8 +45,8 @@ export function oneRelease(
 }
 
 interface Server {
-  /** Our program over the published package. `folder` is a name in `programs/`. */
-  readonly program: { readonly folder: string; readonly package: string };
+  /** The program over the published package. `folder` is a file URL, or the name of one of Assay's programs. */
+  readonly program: Omit<ProgramOverRelease, 'release'>;
   /** Where the image has the binary, or the folder of jars, with which a run begins. */
   readonly path: string;
   /** What an image needs to run a build at that path. Its last command should fail if the build cannot run. */
@@ -71,7 +71,8 @@ export class Releases {
     const copy: Record<string, string> = {};
     const programs: Record<string, ProgramOverRelease> = {};
     const packaged = new Set<string>();
-    const folder = `${import.meta.dirname}/../programs/${program.folder}`;
+    const folder =
+      program.folder instanceof URL ? program.folder : `${import.meta.dirname}/../programs/${program.folder}`;
     for (const options of all) {
       const { bin, release = DEBIAN } = options;
       const path = this.pathOf({ options, firstOptions: first });

@@ -6,7 +6,9 @@ import { builtInFiles } from '../../../src/run/catalogue/plugin-files.js';
 describe('assay/systems', () => {
   it('exports every built-in system but `compose`, whose adapter `assay new system --compose` writes out', () => {
     const systems = Object.values(exported).filter((each) => typeof each === 'object' && 'offers' in each);
-    expect([...systems.map(({ name }) => name), 'compose'].sort()).toEqual([...builtInFiles('systems').keys()].sort());
+    expect([...new Set(systems.map(({ name }) => name)), 'compose'].sort()).toEqual(
+      [...builtInFiles('systems').keys()].sort(),
+    );
   });
 
   it.each(readdirSync('src/systems/shared'))('exports all of shared/%s', async (file) => {

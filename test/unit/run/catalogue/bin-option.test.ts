@@ -11,7 +11,7 @@ it('--bin replaces only the file of a node that talks in lines, although its arg
     const system = findSystem({ system: 'etcd-raft', systemOptions }, catalogue);
     return programOf(system, parseOptions('etcd-raft', system.options, systemOptions));
   };
-  expect(programWith({ bin: './node' })).toEqual({ ...programWith({}), file: './node' });
+  expect(programWith({ bin: './node' })).toEqual({ ...programWith({}), file: './node', library: undefined });
 });
 
 it('a schema of zod 4.0 gets --bin, and keeps its refinements', async () => {

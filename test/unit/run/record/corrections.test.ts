@@ -29,7 +29,8 @@ function scheduled(revision?: number): RunOptions {
 it.each([
   [2, stored('membership:after=calm'), 'which node a scripted scenario removes'],
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
-  [9, stored('kill', OF_LINUX), 'an idle Go program'],
+  [9, stored('kill', { ...OF_LINUX, options: scheduled(10) }), 'an idle Go program'],
+  [15, stored('kill', OF_LINUX), 'mapped and preallocated files'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
