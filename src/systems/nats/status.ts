@@ -14,6 +14,9 @@ const IN_TOUCH_NS = 3e9;
 /** The clusters in which a server is newer than 2.9, so that it is worth asking for the Raft state first. */
 const newer = new WeakSet<Requests>();
 
+/** The clusters whose bucket was seen to have replicas. A user's adapter may create one without. */
+const replicated = new WeakSet<Requests>();
+
 /**
  * A server's place in the Raft group of the bucket. It has no `members`: the meta group can change them without an entry
  * in this group's log, so correct servers may differ at one index.
@@ -26,6 +29,7 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   const raft = await readRaftState(requests, node);
   if (raft === 'silent') return { up: false };
   if (raft === 'untold') return await readRole(requests, node, nodes);
+  replicated.add(requests);
   const role = ROLES[raft.state];
   if (!role) return { up: true };
   const leader = role === 'leader' ? node : nodeNamed(raft.peers[raft.leader]?.name);
@@ -47,8 +51,11 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
 async function readRole(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
   const groups = await readGroups(requests, node);
   if (groups?.bucket?.raft_group) newer.add(requests);
+  if (groups?.bucket?.replicas.length) replicated.add(requests);
   if (!groups?.bucket?.leader) return { up: groups !== undefined };
   const { bucket } = groups;
+  // Until a restarted server has joined the group, it calls itself the leader of a bucket without replicas.
+  if (bucket.replicas.length === 0 && replicated.has(requests)) return { up: true };
   const leader = nodes.find((each) => each === nodeNamed(bucket.leader));
   // A user's adapter may name the servers differently.
   const leads = leader ? leader === node : (await readOwnName(requests, node)) === bucket.leader;

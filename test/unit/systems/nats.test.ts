@@ -71,6 +71,17 @@ describe('the adapter of nats', () => {
     expect(status).toEqual({ up: true, role: 'follower', leader: 'n2', term: 3, commitIndex: 7, lastIndex: 9 });
   });
 
+  it('takes no restarted server for the leader before it has joined the group', async () => {
+    const cluster = { leader: 'n1', replicas: [{ name: 'n2', current: true, active: 1 }] };
+    const requests = showing('/jsz', {
+      now: '',
+      account_details: [{ stream_detail: [{ name: 'KV_assay', cluster }] }],
+    });
+    expect(await readStatus(requests, 'n1', NODES)).toMatchObject({ role: 'leader' });
+    cluster.replicas = [];
+    expect(await readStatus(requests, 'n1', NODES)).toEqual({ up: true });
+  });
+
   it.each([
     [1, 'leader'],
     [4, undefined],
