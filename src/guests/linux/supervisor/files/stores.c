@@ -34,7 +34,7 @@ static Mapped *mapped_with(const Inode *inode) {
 
 // Extends the copy up to this offset.
 static void cover(Mapped *mapped, off_t end) {
-  if (end <= mapped->known_bytes) return;
+  if (mapped->known && end <= mapped->known_bytes) return;
   off_t bytes = (end + end / 4) / PAGE_BYTES * PAGE_BYTES + PAGE_BYTES;
   mapped->known = mapped->known
                       ? mremap(mapped->known, mapped->known_bytes, bytes, MREMAP_MAYMOVE)
