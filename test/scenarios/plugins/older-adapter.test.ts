@@ -54,8 +54,12 @@ describe('an adapter whose commit index restarts with each term', () => {
   });
 
   inTurn(it).each<[string, (node: NodeId) => boolean, RegExp]>([
-    ['the warning', () => true, /Warning from reported-status in 2 of 3 runs.*Not checked, or only in part: catch-up/s],
-    ['that the violation rests on the status', (node) => node === 'n2', /Violations in 1 run: This rests on the nodes/],
+    ['the warning', () => true, /Warning from reported-status in 4 of 5 runs.*Not checked, or only in part: catch-up/s],
+    [
+      'that the violation rests on the status',
+      (node) => node === 'n2',
+      /Violations in 2 runs: This rests on the nodes/,
+    ],
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {
     const small = withPlugins(catalogue, ({ name }) => ['register', 'partition'].includes(name));
     const environment = await smallEnvironment({ catalogue: { ...small, systems: systemsWith(countsByTerm) } });
