@@ -24,6 +24,8 @@ func (s Store) Apply(command Message) Result {
 	switch {
 	case kind == "write":
 		s[key] = given
+	case kind == "delete":
+		delete(s, key)
 	case kind == "append" && exists:
 		s[key] = json.RawMessage(string(value[:len(value)-1]) + "," + string(given) + "]")
 	case kind == "append":
