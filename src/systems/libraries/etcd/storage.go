@@ -18,6 +18,8 @@ type storage struct {
 	newest raftpb.SnapshotMetadata
 	// changes has the log's changes of members after that snapshot.
 	changes []raftpb.Entry
+	// isSnapshotWanted tells whether an operator has asked for a snapshot since the last one.
+	isSnapshotWanted bool
 }
 
 // The kinds of parts of a record.
@@ -83,10 +85,11 @@ func (s *storage) isSnapshotDue(applied uint64, members raftpb.ConfState) bool {
 	}
 	listed := idsOf(s.newest.ConfState)
 	isNew := func(id uint64) bool { return !slices.Contains(listed, id) }
-	return applied >= s.newest.Index+options.SnapshotEntries || slices.ContainsFunc(idsOf(members), isNew)
+	return s.isSnapshotWanted || applied >= s.newest.Index+options.SnapshotEntries || slices.ContainsFunc(idsOf(members), isNew)
 }
 
 func (s *storage) snapshot(applied uint64, members raftpb.ConfState, data []byte) {
+	s.isSnapshotWanted = false
 	metadata := raftpb.SnapshotMetadata{Index: applied, ConfState: members}
 	s.write(with(nil, ownSnapshot, &raftpb.Snapshot{Data: data, Metadata: metadata}), true)
 }

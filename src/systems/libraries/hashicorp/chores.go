@@ -7,8 +7,28 @@ import (
 	"sync"
 	"time"
 
+	"assay/node"
 	"github.com/hashicorp/raft"
 )
+
+func (r *replica) Maintain(request node.Request) {
+	s := r.current.Load()
+	go func() {
+		var err error
+		if request.Text("action") == "reload" {
+			err = reload(s.Raft)
+		} else {
+			err = s.Snapshot().Error()
+		}
+		if err != nil {
+			request.GiveUp(err)
+		} else {
+			request.Answer()
+		}
+	}()
+}
+
+func (r *replica) Shutdown() { node.Must(r.current.Load().Shutdown().Error()) }
 
 // doChores makes an operator's calls, every few election timeouts. Those of a round overlap, which the library allows.
 func (r *replica) doChores() {

@@ -2,6 +2,10 @@
 
 package main
 
-import "github.com/hashicorp/raft"
+import (
+	"errors"
 
-func reload(*raft.Raft) {}
+	"github.com/hashicorp/raft"
+)
+
+func reload(*raft.Raft) error { return errors.New("this release has no ReloadConfig") }

@@ -19,6 +19,10 @@ type Replica interface {
 	// ChangeMembership answers with the member's id once the change is committed, also if there is nothing to change.
 	ChangeMembership(request Request)
 	TransferLeadership(request Request)
+	// Maintain begins the maintenance action that the request names.
+	Maintain(request Request)
+	// Shutdown stops the library before the process exits. Another goroutine calls it.
+	Shutdown()
 	Status() Status
 	Durable() Durable
 }
@@ -67,6 +71,7 @@ func Run(options any, start func(Cluster) Replica) {
 			cluster = Cluster{Self: self, Joined: joinedAs()}
 			Must(json.Unmarshal(message.JSON("node_ids"), &cluster.Names))
 			replica = start(cluster)
+			exitOnSigterm(replica)
 			disk := replica.Durable()
 			request.Answer("joined", cluster.Joined, "durable_term", disk.Term, "durable_vote", disk.Vote, "durable_index", disk.LastIndex)
 		case replica == nil:
@@ -79,6 +84,8 @@ func Run(options any, start func(Cluster) Replica) {
 			replica.ChangeMembership(request)
 		case message.Type() == "transfer_leadership":
 			replica.TransferLeadership(request)
+		case message.Type() == "maintain":
+			replica.Maintain(request)
 		case message.Type() == "slow_apply":
 			slowDown(request)
 		default:

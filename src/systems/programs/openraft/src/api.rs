@@ -22,6 +22,16 @@ impl Api {
         let is_leader = self.raft.metrics().borrow().state == ServerState::Leader;
         match line.split(' ').collect::<Vec<_>>()[..] {
             ["status"] => Ok(format!("ok {}", self.status().await)),
+            ["snapshot"] => {
+                self.raft.trigger().snapshot().await?;
+                Ok("ok".into())
+            }
+            ["purge"] => {
+                let snapshot = self.raft.metrics().borrow().snapshot;
+                let index = snapshot.ok_or("there is no snapshot")?.index;
+                self.raft.trigger().purge_log(index).await?;
+                Ok("ok".into())
+            }
             _ if !is_leader => Ok("elsewhere".into()),
             ["read", key] => {
                 self.raft.ensure_linearizable().await?;

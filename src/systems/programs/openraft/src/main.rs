@@ -15,6 +15,7 @@ use openraft::{BasicNode, Config, Raft};
 use std::collections::BTreeMap;
 use std::env;
 use std::io::Cursor;
+use tokio::signal::unix::{signal, SignalKind};
 
 const CLIENT_PORT: &str = "8080";
 
@@ -68,11 +69,18 @@ async fn main() -> Fallible<()> {
 
     let mut metrics = raft.metrics();
     let api = api::Api::new(raft.clone(), machine);
-    let answer_peer = move |line| network::answer_peer(raft.clone(), line);
+    let mut sigterm = signal(SignalKind::terminate())?;
+    let for_peers = raft.clone();
+    let answer_peer = move |line| network::answer_peer(for_peers.clone(), line);
     let answer_client = move |line| api.clone().answer(line);
     tokio::select! {
         result = network::serve_lines(peer_port, answer_peer) => result,
         result = network::serve_lines(CLIENT_PORT, answer_client) => result,
+        _ = sigterm.recv() => {
+            raft.shutdown().await?;
+            // Returning would drop the runtime under the tasks that still answer requests.
+            std::process::exit(0)
+        }
         () = async { while metrics.changed().await.is_ok() {} } => {
             metrics.borrow().running_state.clone()?;
             Err("openraft has stopped".into())

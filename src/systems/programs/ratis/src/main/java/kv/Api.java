@@ -14,6 +14,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
@@ -22,8 +23,9 @@ import org.apache.ratis.server.RaftServer;
 /** Answers the requests of clients and operators. */
 final class Api {
   private static final Pattern REQUEST =
-      Pattern.compile("status|(read|voter|remove|transfer|(write|append|cas \\S+) \\S+) \\S+");
+      Pattern.compile("status|snapshot|(read|voter|remove|transfer|(write|append|cas \\S+) \\S+) \\S+");
   private static final long TRANSFER_TIMEOUT_MS = 2000;
+  private static final long SNAPSHOT_TIMEOUT_MS = 2000;
   private static final long POLL_MS = 20;
 
   /** In Ratis 3.3.0, a deposed leader can answer even a linearizable query from its old state. */
@@ -53,6 +55,7 @@ final class Api {
     try {
       return switch (words[0]) {
         case "status" -> "ok " + status();
+        case "snapshot" -> snapshot();
         case "read" -> LOGS_READS ? replicate(line) : query(words[1]);
         case "voter" -> add(Server.parseMember(words[1]));
         case "remove" -> replace(RaftPeerId.valueOf(words[1]), List.of());
@@ -62,6 +65,10 @@ final class Api {
     } catch (IOException | InterruptedException | RuntimeException error) {
       return "error " + error;
     }
+  }
+
+  void close() throws IOException {
+    server.close();
   }
 
   long commitIndex() {
@@ -126,6 +133,14 @@ final class Api {
         new TransferLeadershipRequest(
             client, server.getId(), Server.GROUP, call, target, TRANSFER_TIMEOUT_MS);
     return outcome(server.transferLeadership(request));
+  }
+
+  private String snapshot() throws IOException {
+    long call = calls.incrementAndGet();
+    var request =
+        SnapshotManagementRequest.newCreate(
+            client, server.getId(), Server.GROUP, call, SNAPSHOT_TIMEOUT_MS);
+    return outcome(server.snapshotManagement(request));
   }
 
   private static String outcome(RaftClientReply reply) {

@@ -28,6 +28,7 @@ public final class Server {
   private static final long POLL_MS = 500;
 
   private static volatile Api api;
+  private static volatile boolean isStopping;
 
   private Server() {}
 
@@ -37,11 +38,12 @@ public final class Server {
       RaftServer.Division division = start(args);
       api = new Api(division, -1);
       new Thread(() -> Lines.serve(CLIENT_PORT, line -> api.answer(line))).start();
+      Runtime.getRuntime().addShutdownHook(new Thread(Server::stop));
       while (true) {
         Thread.sleep(POLL_MS);
         // Ratis closes a server that finds itself outside the group, even while it is joining.
         // But it can add only a server that runs.
-        if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
+        if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED && !isStopping) {
           System.err.println("Ratis has closed the server. Opening it again.");
           division.getRaftServer().close();
           division = start(args);
@@ -53,6 +55,15 @@ public final class Server {
     }
   }
 
+  private static void stop() {
+    isStopping = true;
+    try {
+      api.close();
+    } catch (IOException error) {
+      exit(error);
+    }
+  }
+
   private static RaftServer.Division start(String[] settings) throws IOException {
     RaftPeer self = parseMember(variable("MEMBER"));
     var properties = new RaftProperties();
@@ -60,6 +71,8 @@ public final class Server {
     RaftServerConfigKeys.setStorageDir(properties, List.of(new File(variable("DATA"), "ratis")));
     // By default, a leader answers queries without asking whether it still leads.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+    // By default, an operator gets no snapshot within 1024 entries of the last one.
+    RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
     for (String setting : settings) {
       String[] parts = setting.split("=", 2);
       properties.set(parts[0], parts[1]);

@@ -1,0 +1,4 @@
+package node
+
+// WebAssembly has no signals.
+func exitOnSigterm(Replica) {}
