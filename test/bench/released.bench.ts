@@ -1,0 +1,94 @@
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { messageOf } from '../../src/core/kernel/errors.js';
+import { groupBy } from '../../src/core/kernel/maps.js';
+import { WORKING_TREE } from './measure-program.js';
+import { type Bug, loadBugs } from './released/bug.js';
+import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
+import { type Choice, choose, USAGE } from './released/choice.js';
+import { setAsideAmong } from './released/lot.js';
+import { describeScore, describeTotal, episodesOf, type Score, scoreOf } from './released/score.js';
+import { flawOf } from './released/show.js';
+
+/** Measures how soon default campaigns report [bugs that production systems have released](released/README.md). */
+export default async function released(args: readonly string[]): Promise<void> {
+  const all = await loadBugs();
+  const setAside = setAsideAmong(all);
+  let choice: Choice;
+  let results: string;
+  try {
+    choice = choose(args, all, setAside);
+    results = choice.results ?? join(WORKING_TREE, 'results', 'released', hashOfBuild(choice.checkout));
+  } catch (error) {
+    console.error(`${messageOf(error)}\n${USAGE}`);
+    process.exitCode = 254;
+    return;
+  }
+  console.log(`Results: ${results}`);
+  if (choice.mode === 'show') return show(choice, results);
+
+  const rows = await measure(choice.mode, choice, results);
+  const groups = groupBy([...rows], ([name]) => (setAside.includes(name) ? 'Bugs set aside' : 'Bugs open to tuning'));
+  for (const [title, group] of groups) console.log(`${title}: ${describeTotal(group.map(([, scores]) => scores))}.`);
+}
+
+async function show({ bugs, checkout }: Choice, results: string): Promise<void> {
+  for (const bug of bugs) {
+    const flaw = await flawOf(bug, checkout, results);
+    console.log(`${bug.name.padEnd(20)}${flaw ?? `shown on ${bug.bad}, valid on ${bug.fixed}`}`);
+    if (flaw) process.exitCode = 1;
+  }
+}
+
+/** Prints each release as soon as its campaigns have ended. Returns the scores by the name of the bug. */
+async function measure(
+  mode: 'hunt' | 'certify',
+  { bugs, seeds, checkout, limitS }: Choice,
+  results: string,
+): Promise<Map<string, Score[]>> {
+  const rows = new Map<string, Score[]>();
+  console.log('CPU time until the report, and in brackets the number of runs with the trigger.');
+  printRow(
+    '',
+    seeds.map((seed) => `seed ${seed}`),
+  );
+  for (const [title, own] of groupBy(bugs, ({ system, bad }) => `${system} ${bad}`)) {
+    const { system, bad: release } = own[0] as Bug;
+    console.log(title);
+    try {
+      const campaigns: MeasuredCampaign[] = [];
+      for (const seed of seeds)
+        campaigns.push(
+          await measureCampaign({ mode, system, release, seed, checkout, limitS: limitS(system) }, results),
+        );
+      printRow(
+        'episodes per CPU minute',
+        campaigns.map(({ record, cpuS }) => ((60 * episodesOf(record)) / cpuS).toFixed(1)),
+      );
+      for (const bug of own) {
+        const scores = await Promise.all(campaigns.map((campaign) => scoreOf(bug, campaign)));
+        rows.set(bug.name, scores);
+        printRow(bug.name, scores.map(describeScore));
+      }
+    } catch (error) {
+      console.log(`  Not measured, and not in the totals: ${messageOf(error)}`);
+      process.exitCode = 1;
+    }
+  }
+  return rows;
+}
+
+function printRow(title: string, cells: readonly string[]): void {
+  console.log(`  ${title.padEnd(24)}${cells.map((cell) => cell.padStart(14)).join('')}`);
+}
+
+/** Each build of Assay gets its own folder, so that a changed search never resumes the campaigns of another. */
+function hashOfBuild(checkout: string): string {
+  const dist = join(checkout, 'dist');
+  if (!existsSync(dist)) throw new Error(`${checkout} is not built. Run \`npm ci\` there.`);
+  const hash = createHash('sha256');
+  for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }).sort())
+    if (file.endsWith('.js')) hash.update(readFileSync(join(dist, file)));
+  return hash.digest('hex').slice(0, 12);
+}

@@ -1,0 +1,55 @@
+import { isOfLine, signOfFunction } from '../../../src/campaign/unusual/signs.js';
+import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import { runsIn } from '../../../src/results/verdict/tally.js';
+import type { Bug } from './bug.js';
+import type { MeasuredCampaign } from './campaign.js';
+import { violationsIn } from './violations.js';
+
+/** What one campaign did about one bug. */
+export interface Score {
+  /** The CPU time until the first stored run with the bug's evidence. Undefined for a miss. */
+  readonly reportedS: number | undefined;
+  /** The number of runs with the trigger. Undefined if it cannot be seen. */
+  readonly triggers: number | undefined;
+}
+
+export async function scoreOf(bug: Bug, { record, reports }: MeasuredCampaign): Promise<Score> {
+  const triggers = triggersIn(record, bug);
+  for (const { run, cpuS } of reports)
+    if ((await violationsIn(run)).some(bug.isShownBy)) return { reportedS: cpuS, triggers };
+  return { reportedS: undefined, triggers };
+}
+
+/** A lower bound: a campaign counts nothing of unknown runs, and nothing after a run's first violation. */
+export function triggersIn(
+  { signs, functions }: Pick<CampaignRecord, 'signs' | 'functions'>,
+  { trigger }: Pick<Bug, 'trigger'>,
+): number | undefined {
+  if (!trigger || !signs) return undefined;
+  const tallies = [signs.valid, ...signs.failing.map(({ tally }) => tally)];
+  const matching =
+    'line' in trigger
+      ? tallies.flatMap(({ had }) => Object.keys(had).filter((sign) => isOfLine(sign) && trigger.line.test(sign)))
+      : functions?.functions.flatMap(({ name }) => (trigger.function.test(name) ? signOfFunction(name) : []));
+  // One run may have several of the matching signs.
+  return matching && tallies.reduce((sum, { had }) => sum + Math.max(0, ...matching.map((sign) => had[sign] ?? 0)), 0);
+}
+
+/** In a campaign without episodes, each schedule counts as one. */
+export function episodesOf({ search, runs, tally = [] }: CampaignRecord): number {
+  const played = search?.episodes ?? runs.reduce((sum, { episodes = 0 }) => sum + episodes, 0);
+  return played || runsIn(tally) + (search?.laterSchedules ?? 0);
+}
+
+/** "37 s (2)" for a report after 37 s and two runs with the trigger. */
+export function describeScore({ reportedS, triggers }: Score): string {
+  return `${reportedS === undefined ? 'missed' : `${reportedS.toFixed(0)} s`}${triggers === undefined ? '' : ` (${triggers})`}`;
+}
+
+/** @param rows the scores of each bug, one for each seed */
+export function describeTotal(rows: readonly (readonly Score[])[]): string {
+  const isReported = ({ reportedS }: Score): boolean => reportedS !== undefined;
+  const bugs = rows.filter((scores) => scores.some(isReported)).length;
+  const all = rows.flat();
+  return `${bugs} of ${rows.length} reported with some seed, and ${all.filter(isReported).length} of ${all.length} pairs of a bug and a seed`;
+}

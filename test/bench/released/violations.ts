@@ -1,0 +1,61 @@
+import { existsSync } from 'node:fs';
+import type { FaultEvent } from '../../../src/core/history/events.js';
+import { runNodes } from '../../../src/core/kernel/ids.js';
+import { recordedFile } from '../../../src/core/reading/recorded-file.js';
+import { timedLines } from '../../../src/results/report/run-view/node-logs.js';
+import type { LogLine } from '../../../src/results/report/run-view/run-view.js';
+import { readFaults } from '../../../src/results/store/event-reader.js';
+import { HISTORY_FILE, type RunFolder } from '../../../src/results/store/results.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { provenAtUs } from '../../../src/results/verdict/findings.js';
+
+/** An anomaly that made a stored run invalid, with what came before it. */
+export interface Violation {
+  /** Such as `stale-read` or `crash`. */
+  readonly rule: string;
+  /** Its title, code location, story and circumstances, one on each line. */
+  readonly text: string;
+  readonly nodes: readonly string[];
+  readonly fromUs: number;
+  readonly options: RunOptions;
+  /** The injections and heals until it was proven. */
+  readonly faults: readonly FaultEvent[];
+  /** All nodes' lines until it was proven, in the order of time. */
+  readonly lines: readonly LogLine[];
+}
+
+interface Scope {
+  /** Default: all nodes. */
+  readonly by?: readonly string[];
+  /** Ignores what was logged more than this long before the violation began. */
+  readonly withinS?: number;
+}
+
+/** Whether one node's log matches before the violation. The pattern may span lines. */
+export function wasLogged(
+  { lines, fromUs }: Pick<Violation, 'lines' | 'fromUs'>,
+  pattern: RegExp,
+  scope: Scope = {},
+): boolean {
+  const { by = [...new Set(lines.map(({ node }) => node))], withinS = Number.POSITIVE_INFINITY } = scope;
+  const recent = lines.filter(({ timeUs }) => timeUs >= fromUs - withinS * 1e6);
+  return by.some((own) => pattern.test(recent.flatMap(({ node, text }) => (node === own ? text : [])).join('\n')));
+}
+
+/** Warnings and excused findings are not among them. */
+export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
+  const { checks, options } = await folder.readRecord();
+  const found = checks.flatMap(({ verdict, anomalies }) => (verdict === 'invalid' ? anomalies : []));
+  if (found.length === 0) return [];
+  const faults = await readFaults(recordedFile(folder.file(HISTORY_FILE)));
+  const lines: LogLine[] = [];
+  for (const node of runNodes(options).filter((each) => existsSync(folder.file(`nodes/${each}.log`))))
+    for await (const line of timedLines(folder.path, node)) lines.push(line);
+  lines.sort((left, right) => left.timeUs - right.timeUs);
+  return found.map((anomaly) => {
+    const { kind: rule, title, place = [], story, circumstances = {}, nodes = [], fromUs = 0 } = anomaly;
+    const isEarlier = ({ timeUs }: { readonly timeUs: number }): boolean => timeUs <= provenAtUs(anomaly);
+    const text = [title, place, story, ...Object.values(circumstances)].flat().join('\n');
+    return { rule, text, nodes, fromUs, options, faults: faults.filter(isEarlier), lines: lines.filter(isEarlier) };
+  });
+}

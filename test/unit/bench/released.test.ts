@@ -1,0 +1,107 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { signOfFunction, signOfLine } from '../../../src/campaign/unusual/signs.js';
+import { emptyTally } from '../../../src/campaign/unusual/tally.js';
+import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { Bug } from '../../bench/released/bug.js';
+import { choose } from '../../bench/released/choice.js';
+import { describeTotal, scoreOf, triggersIn } from '../../bench/released/score.js';
+import { wasLogged } from '../../bench/released/violations.js';
+import { quickAssay } from '../../support/quick-assay.js';
+
+function bug(name: string, isShownBy: Bug['isShownBy'] = () => true): Bug {
+  return { name, system: name.replace(/-\d+$/, ''), bad: '1.0.0', fixed: '1.0.1', source: '', aimed: '', isShownBy };
+}
+
+describe('the choice of released bugs', () => {
+  const chosen = (...args: string[]) => choose(args, [bug('a-1'), bug('a-2'), bug('b-1')], ['a-2']);
+  const names = (...args: string[]): string[] => chosen(...args).bugs.map(({ name }) => name);
+
+  it('has a bug that is set aside only on request', () => {
+    expect(names()).toEqual(['a-1', 'b-1']);
+    expect(names('--systems', 'a')).toEqual(['a-1']);
+    expect(names('--systems', 'a', '--with-set-aside')).toEqual(['a-1', 'a-2']);
+    expect(() => names('--bugs', 'a-1,a-2')).toThrow('--with-set-aside');
+  });
+
+  it('hunts with three seeds, twice as long in Java, and certifies once to the end', () => {
+    expect([chosen().seeds, chosen().limitS('etcd'), chosen().limitS('ratis')]).toEqual([[1, 2, 3], 240, 480]);
+    expect([chosen('certify').seeds, chosen('certify').limitS('etcd')]).toEqual([[1], Number.POSITIVE_INFINITY]);
+  });
+
+  it.each([['hnut'], ['--seeds', '1,'], ['--minutes', '0'], ['--systems', 'c'], ['--bugs', 'a-3']])(
+    'names the mistake in %s',
+    (...args) => {
+      expect(() => chosen(...args)).toThrow(`"${args.at(-1)}"`);
+    },
+  );
+});
+
+describe('the score of a released bug', () => {
+  it("needs the bug's evidence in a stored run, and takes the time of the first", async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'assay-released-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    await quickAssay(
+      folder,
+      'run raft --nodes 3 --time-limit 2s --seed 1 --reads follower --results results'.split(' '),
+    );
+    const run = new ResultsStore(join(folder, 'results')).open('latest');
+    const campaign = { record: {} as CampaignRecord, cpuS: 60, reports: [7, 9].map((cpuS) => ({ run, cpuS })) };
+    const reported = await scoreOf(
+      bug('a-1', ({ rule }) => rule === 'stale-read'),
+      campaign,
+    );
+    const missed = await scoreOf(
+      bug('a-2', ({ rule, text }) => rule === 'stale-read' && text.includes('panic')),
+      campaign,
+    );
+    expect([reported.reportedS, missed.reportedS]).toEqual([7, undefined]);
+    expect(
+      describeTotal([
+        [reported, missed],
+        [missed, missed],
+      ]),
+    ).toMatch(/^1 of 2 .* 1 of 4 /);
+  });
+
+  it("looks for evidence in one node's recent lines", () => {
+    const lines = ['n1 open', 'n2 close', 'n1 copy'].map((text, number) => ({
+      node: text.slice(0, 2),
+      text,
+      number,
+      timeUs: number * 1e6,
+    }));
+    const violation = { lines, fromUs: 3e6 };
+    expect(wasLogged(violation, /open.*copy/s)).toBe(true);
+    expect(wasLogged(violation, /open.*close/s)).toBe(false);
+    expect(wasLogged(violation, /open/, { by: ['n2'] })).toBe(false);
+    expect(wasLogged(violation, /open/, { withinS: 2 })).toBe(false);
+  });
+
+  it('counts each valid or failing run with the trigger once', () => {
+    const tally = {
+      ...emptyTally(),
+      had: {
+        [`${signOfLine('sent part 7')}`]: 2,
+        [`${signOfLine('sent part 8 again')}`]: 1,
+        [signOfFunction('main.send')]: 3,
+      },
+    };
+    const record = {
+      signs: { valid: tally, beginnings: tally, failing: [{ failure: { rule: 'crash', checker: 'crashes' }, tally }] },
+      functions: {
+        durationUs: 1,
+        limits: [],
+        lacks: [],
+        functions: [{ name: 'main.send', package: 'main', reach: 'calm' as const }],
+      },
+    };
+    expect(triggersIn(record, { trigger: { line: /sent part/ } })).toBe(4);
+    expect(triggersIn(record, { trigger: { function: /send$/ } })).toBe(6);
+    expect(triggersIn(record, { trigger: { line: /received/ } })).toBe(0);
+    expect(triggersIn(record, {})).toBeUndefined();
+  });
+});
