@@ -1,4 +1,4 @@
-import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { ImageRecipe, ProgramOverRelease, ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -13,6 +13,9 @@ import { hashOfRelease, sourcesIn } from './sources.js';
 import type { Tool } from './tool.js';
 
 const TOOLS: readonly Tool[] = [go, cargo, maven];
+
+/** What is safe in a path and a manifest. It need not be a version with three numbers: Maven also has `0.7`. */
+const RELEASE_NAME = /^\d[\w.+-]*$/;
 
 /** Builds a recipe's `programs`, and returns a recipe that copies them. Any other image stays as it is. */
 export async function withBuiltPrograms<Image extends ServerImage>(image: Image): Promise<Image | ImageRecipe> {
@@ -34,6 +37,7 @@ export async function buildRelease(program: ProgramOverRelease): Promise<string>
   const name = `${basename(localPath(program.folder))}-${program.release}-${process.arch}`;
   const built = lastingCacheFolder('releases', `${name}-${hashOfRelease(program).slice(0, 16)}`, 'server');
   if (existsSync(built)) return built;
+  tool.requirePlatform?.({ ...program, folder: localPath(program.folder) });
   await announcingBuild(`building ${program.package} ${program.release} with ${tool.command}`, (onStep) =>
     withLock(
       lastingCacheFolder(tool.command),
@@ -47,14 +51,34 @@ export async function buildRelease(program: ProgramOverRelease): Promise<string>
 }
 
 async function buildInto(built: string, program: ProgramOverRelease, tool: Tool, onStep: OnStep): Promise<void> {
-  const [sources, folder] = [localPath(program.folder), join(dirname(built), 'source')];
-  rmSync(dirname(built), { recursive: true, force: true });
-  for (const file of sourcesIn(sources)) cpSync(file, join(folder, relative(sources, file)));
-  renameSync(await tool.build({ ...program, folder, onStep }), built);
+  const [sources, folder] = [localPath(program.folder), claimSourceFolder(dirname(built))];
+  try {
+    for (const file of sourcesIn(sources)) cpSync(file, join(folder, relative(sources, file)));
+    const result = await tool.build({ ...program, folder, onStep });
+    // A build that the lock did not exclude may have finished first, and its program may be running.
+    if (!existsSync(built)) renameSync(result, built);
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    if (!existsSync(built)) throw error;
+  }
+}
+
+/** Creates a folder that no other build uses. Its name is not random, because debug information contains it. */
+function claimSourceFolder(parent: string): string {
+  mkdirSync(parent, { recursive: true });
+  for (let number = 1; ; number++) {
+    const folder = join(parent, number === 1 ? 'source' : `source-${number}`);
+    try {
+      mkdirSync(folder);
+      return folder;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+  }
 }
 
 function toolFor({ folder, package: name, release }: ProgramOverRelease): Tool {
-  if (!folder || !name || !/^\d[\w.+-]*$/.test(release)) {
+  if (!folder || !name || !RELEASE_NAME.test(release)) {
     const wayOut = "For example: { folder: './node', package: 'openraft', release: '0.9.25' }.";
     throw new AssayError('plugin', "each of an image's `programs` needs a folder, a package and a version", wayOut);
   }

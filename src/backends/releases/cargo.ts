@@ -15,11 +15,13 @@ export const cargo: Tool = {
     tooOld: /requires rustc|feature `edition\d+` is required|lock file version/,
   },
   howToList: (name) => `To see the newest release: cargo info ${name}`,
+  requirePlatform({ folder, package: crate, release }) {
+    if (process.platform === 'linux') return;
+    const what = `Assay builds its program over ${crate} only on Linux, because cargo needs a linker for Linux`;
+    const wayOut = `Build ${folder} for Linux with ${crate} ${release}, and pass the binary with --bin.`;
+    throw new AssayError('unsupported', what, wayOut);
+  },
   async build(job) {
-    if (process.platform !== 'linux') {
-      const what = `Assay builds its program over ${job.package} only on Linux, because cargo needs a linker for Linux`;
-      throw new AssayError('unsupported', what, `Build ${job.folder} for Linux, and pass the binary with --bin.`);
-    }
     const isLocked = !changeRelease(job) && existsSync(join(job.folder, 'Cargo.lock'));
     const flags = ['--release', '--bin', 'server', '--message-format=json-render-diagnostics'];
     const env = { CARGO_TARGET_DIR: lastingCacheFolder('releases', 'cargo') };

@@ -25,6 +25,8 @@ export interface Tool {
   };
   /** Tells where to see a package's versions. */
   howToList(name: string): string;
+  /** Throws if the tool cannot build for Linux on this machine. Here, `folder` has the original sources. */
+  requirePlatform?(job: Job): void;
   /** Returns the path of the built file or folder. */
   build(job: Job): Promise<string>;
 }

@@ -1,5 +1,5 @@
 // The tools are real, and their registries are folders.
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -104,6 +104,49 @@ for (const tool of ['go', 'cargo'] as const) {
     });
   });
 }
+
+function poseAsMac(): void {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  onTestFinished(() => platform.mockRestore());
+}
+
+describe.skipIf(LACKS.go || process.platform !== 'linux')('a build with Go', () => {
+  it('is refused if another module raises the release', async () => {
+    const program = { ...PROGRAMS.go(), release: '1.0.0' };
+    vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+    const other = folderWith({
+      'go.mod': 'module example.com/other\n\nrequire example.com/lib v1.1.0\n',
+      'other.go': 'package other\n',
+    });
+    const requirement = `require example.com/other v1.0.0\nreplace example.com/other => ${other}\n`;
+    appendFileSync(join(program.folder, 'go.mod'), requirement);
+    writeFileSync(join(program.folder, 'other.go'), 'package main\n\nimport _ "example.com/other"\n');
+    const refusal = 'needs a later release of example.com/lib than 1.0.0';
+    await expect(buildRelease(program)).rejects.toThrow(refusal);
+    // The wrong binary is not in the cache either.
+    await expect(buildRelease(program)).rejects.toThrow(refusal);
+  });
+
+  it('survives another build of the same release where there is no lock', async () => {
+    const program = { ...PROGRAMS.go(), release: '1.0.0' };
+    vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+    poseAsMac();
+    const [first, second] = await Promise.all([buildRelease(program), buildRelease(program)]);
+    expect(second).toBe(first);
+    expect((await execa(first)).stderr).toBe('1.0.0');
+    expect(readdirSync(dirname(first))).toEqual(['server', 'source', 'source-2']);
+  });
+});
+
+it('outside Linux, a build with cargo copies nothing, and names the folder to build by hand', async () => {
+  const [cache, folder] = [temporaryFolder(), folderWith({ 'Cargo.toml': 'lib = "1"\n' })];
+  vi.stubEnv('XDG_CACHE_HOME', cache);
+  poseAsMac();
+  await expect(buildRelease({ folder, package: 'lib', release: '1.0.0' })).rejects.toMatchObject({
+    wayOut: expect.stringContaining(`Build ${folder} for Linux`),
+  });
+  expect(readdirSync(cache)).toEqual([]);
+});
 
 it.skipIf(process.platform !== 'linux').each([
   ['etcd', 'go', 'go.dev', { 'go.mod': 'module mine\n' }],
