@@ -12,7 +12,7 @@ import { changedSettings } from './shared/changed-settings.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownServerOptions } from './shared/own-server.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
-import { DEBIAN, oneRelease, releaseOption } from './shared/releases.js';
+import { DEBIAN, releaseOption } from './shared/releases.js';
 
 const CLIENT_PORT = 2379;
 
@@ -74,7 +74,6 @@ const optionsSchema = z
     ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'etcd binary' }),
   })
   .refine(...ONE_SERVER)
-  .refine(...oneRelease(DEBIAN))
   .refine(({ heartbeat, election }) => election >= 5 * heartbeat, {
     path: ['election'],
     message: 'must be at least five heartbeats: etcd does not start otherwise',

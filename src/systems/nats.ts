@@ -7,7 +7,7 @@ import { nameFile } from './nats/names.js';
 import { createWithLibrary } from './nats/npm-client.js';
 import { stepDown } from './nats/transfer.js';
 import { BASIC, FIXED_MEMBERS } from './shared/basic-option.js';
-import { DEBIAN, oneRelease, Releases, releaseOption } from './shared/releases.js';
+import { DEBIAN, Releases, releaseOption } from './shared/releases.js';
 
 /** Clients need no login as long as the system account is the only one. */
 const SETTINGS = `include name.conf
@@ -31,7 +31,7 @@ const fillsLog = flag(false).describe('pad 60 values with 500 kB each, so that t
 export default defineSystem({
   ...basic,
   description: 'The key-value store of NATS JetStream, from its Debian package or of any release.',
-  options: basic.options.safeExtend({ basic: BASIC, release, fillsLog }).refine(...oneRelease(DEBIAN)),
+  options: basic.options.safeExtend({ basic: BASIC, release, fillsLog }),
   node: {
     ...(basic.node as ContainerNode),
     image: (versions) => releases.image(versions),

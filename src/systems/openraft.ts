@@ -3,7 +3,7 @@ import { changeMembership } from './line-store/administration.js';
 import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, nodeNumberOf, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
-import { oneRelease, Releases, releaseOption } from './shared/releases.js';
+import { Releases, releaseOption } from './shared/releases.js';
 
 const RELEASE = '0.9.26';
 
@@ -16,31 +16,29 @@ const releases = new Releases({
   path: '/usr/local/bin/openraft',
 });
 
-const optionsSchema = z
-  .object({
-    snapshotEntries: wholeNumber(50, { min: 1 })
-      .meta({ drawn: [3, 10, 50, 500] })
-      .describe('snapshot_policy: number of log entries between snapshots'),
-    trailingEntries: wholeNumber(10, { min: 0 })
-      .meta({ drawn: [0, 2, 10, 100] })
-      .describe('max_in_snapshot_log_to_keep: number of entries that stay in the log after a snapshot'),
-    maxEntriesPerMessage: wholeNumber(300, { min: 1 })
-      .meta({ drawn: [1, 2, 10, 300] })
-      .describe('max_payload_entries: maximum number of entries in one AppendEntries request'),
-    chunkBytes: wholeNumber(1024, { min: 1 })
-      .meta({ drawn: [64, 256, 1024, 1_000_000] })
-      .describe('snapshot_max_chunk_size: size of the parts in which a snapshot is sent'),
-    purge: z
-      .enum(['after-snapshot', 'at-once'])
-      .default('after-snapshot')
-      .describe('when the log deletes entries: once a snapshot on disk covers them, or as soon as the library asks'),
-    logLevel: z.enum(['error', 'warn', 'info']).default('warn').describe('how much the library logs'),
-    release: releaseOption('version of openraft to build with your cargo, from 0.9.7 to the last 0.9', {
-      usual: RELEASE,
-    }),
-    bin: z.string().min(1).optional().meta({ choosesProgram: true }).describe('path to your own build of the store'),
-  })
-  .refine(...oneRelease(RELEASE, ['bin']));
+const optionsSchema = z.object({
+  snapshotEntries: wholeNumber(50, { min: 1 })
+    .meta({ drawn: [3, 10, 50, 500] })
+    .describe('snapshot_policy: number of log entries between snapshots'),
+  trailingEntries: wholeNumber(10, { min: 0 })
+    .meta({ drawn: [0, 2, 10, 100] })
+    .describe('max_in_snapshot_log_to_keep: number of entries that stay in the log after a snapshot'),
+  maxEntriesPerMessage: wholeNumber(300, { min: 1 })
+    .meta({ drawn: [1, 2, 10, 300] })
+    .describe('max_payload_entries: maximum number of entries in one AppendEntries request'),
+  chunkBytes: wholeNumber(1024, { min: 1 })
+    .meta({ drawn: [64, 256, 1024, 1_000_000] })
+    .describe('snapshot_max_chunk_size: size of the parts in which a snapshot is sent'),
+  purge: z
+    .enum(['after-snapshot', 'at-once'])
+    .default('after-snapshot')
+    .describe('when the log deletes entries: once a snapshot on disk covers them, or as soon as the library asks'),
+  logLevel: z.enum(['error', 'warn', 'info']).default('warn').describe('how much the library logs'),
+  release: releaseOption('version of openraft to build with your cargo, from 0.9.7 to the last 0.9', {
+    usual: RELEASE,
+  }),
+  bin: z.string().min(1).optional().meta({ choosesProgram: true }).describe('path to your own build of the store'),
+});
 
 export default defineSystem({
   name: 'openraft',

@@ -4,7 +4,7 @@ import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
 import { installJava } from './shared/java.js';
-import { oneRelease, Releases, releaseOption } from './shared/releases.js';
+import { Releases, releaseOption } from './shared/releases.js';
 
 const RELEASE = '3.3.0';
 
@@ -25,34 +25,32 @@ const releases = new Releases({
   needs: (path) => ({ run: [installJava(), `ls ${path}/ratis-server*.jar`] }),
 });
 
-const optionsSchema = z
-  .object({
-    reads: z
-      .enum(['read-index', 'log'])
-      .default('read-index')
-      .describe("how reads are served: at any node, as the library's linearizable reads, or through the log"),
-    snapshotEntries: wholeNumber(50, { min: 1 })
-      .meta({ drawn: [10, 50, 500] })
-      .describe('snapshot.auto.trigger.threshold: number of log entries between snapshots'),
-    segmentBytes: wholeNumber(4096, { min: 512 })
-      .meta({ drawn: [1024, 4096, 65_536] })
-      .describe('log.segment.size.max: size of a log file; a snapshot deletes only whole files'),
-    maxEntriesPerMessage: wholeNumber(300, { min: 1 })
-      .meta({ drawn: [2, 10, 300] })
-      .describe('log.appender.buffer.element-limit: maximum number of entries in one AppendEntries request'),
-    chunkBytes: wholeNumber(1024, { min: 1 })
-      .meta({ drawn: [64, 1024, 1_000_000] })
-      .describe('log.appender.snapshot.chunk.size.max: size of the parts in which a snapshot is sent'),
-    preVote: flag(true).describe('leaderelection.pre-vote: ask for votes before raising the term'),
-    release: releaseOption('version of Ratis to build with your Maven, from 3.0.0 on', { usual: RELEASE }),
-    bin: z
-      .string()
-      .min(1)
-      .optional()
-      .meta({ choosesProgram: true })
-      .describe('path to your own build of the store: the folder with all its jars'),
-  })
-  .refine(...oneRelease(RELEASE, ['bin']));
+const optionsSchema = z.object({
+  reads: z
+    .enum(['read-index', 'log'])
+    .default('read-index')
+    .describe("how reads are served: at any node, as the library's linearizable reads, or through the log"),
+  snapshotEntries: wholeNumber(50, { min: 1 })
+    .meta({ drawn: [10, 50, 500] })
+    .describe('snapshot.auto.trigger.threshold: number of log entries between snapshots'),
+  segmentBytes: wholeNumber(4096, { min: 512 })
+    .meta({ drawn: [1024, 4096, 65_536] })
+    .describe('log.segment.size.max: size of a log file; a snapshot deletes only whole files'),
+  maxEntriesPerMessage: wholeNumber(300, { min: 1 })
+    .meta({ drawn: [2, 10, 300] })
+    .describe('log.appender.buffer.element-limit: maximum number of entries in one AppendEntries request'),
+  chunkBytes: wholeNumber(1024, { min: 1 })
+    .meta({ drawn: [64, 1024, 1_000_000] })
+    .describe('log.appender.snapshot.chunk.size.max: size of the parts in which a snapshot is sent'),
+  preVote: flag(true).describe('leaderelection.pre-vote: ask for votes before raising the term'),
+  release: releaseOption('version of Ratis to build with your Maven, from 3.0.0 on', { usual: RELEASE }),
+  bin: z
+    .string()
+    .min(1)
+    .optional()
+    .meta({ choosesProgram: true })
+    .describe('path to your own build of the store: the folder with all its jars'),
+});
 
 /** The library's properties, as `NAME=VALUE`. */
 function propertiesOf(options: z.output<typeof optionsSchema>): string[] {

@@ -1,6 +1,6 @@
 import { type ContainerNode, defineSystem } from 'assay/plugin';
 import { BASIC, FIXED_MEMBERS } from './shared/basic-option.js';
-import { DEBIAN, oneRelease, Releases, releaseOption } from './shared/releases.js';
+import { DEBIAN, Releases, releaseOption } from './shared/releases.js';
 import basic, { INSTALL, RELEASE, serverCommand } from './zookeeper/basic.js';
 import { zookeeperClient } from './zookeeper/client.js';
 import { configurationFile, FIRST_CONFIGURATION, readMembers } from './zookeeper/configuration.js';
@@ -29,7 +29,7 @@ const release = releaseOption(
 export default defineSystem({
   ...basic,
   description: 'ZooKeeper, from its Debian package or of any release.',
-  options: basic.options.safeExtend({ basic: BASIC, release }).refine(...oneRelease(DEBIAN)),
+  options: basic.options.safeExtend({ basic: BASIC, release }),
   node: {
     ...(basic.node as ContainerNode),
     image: (versions) => releases.image(versions),

@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
 import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../campaign/search.js';
 import type { ExploreOptions } from '../../campaign/strategies/explore/explore.js';
-import { withRelease } from '../../core/contracts/program-options.js';
+import { withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { ResultsStore } from '../../results/store/results.js';
@@ -94,7 +94,7 @@ export function chosenSearch(
   };
   const { runs, budgetMs: limitMs } = limitsOf(flags, earlier);
   const budgetMs = limitMs ?? ((runs ?? faults) === undefined ? DEFAULT_BUDGET_MS : undefined);
-  const systemOptions = withRelease(
+  const systemOptions = withImpliedOptions(
     system.options,
     kept?.systemOptions ?? given.systemOptions,
     kept ? 'stored' : 'new',

@@ -1,5 +1,5 @@
 import { type Command, Help, Option } from 'commander';
-import { withRelease } from '../../core/contracts/program-options.js';
+import { withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -261,7 +261,7 @@ export function givenSystemOptions(command: Command, system: System): Record<str
 
 /** Like {@link givenSystemOptions}, for a new run or campaign: the default release counts as given. */
 export function newSystemOptions(command: Command, system: System): Record<string, string> {
-  return withRelease(system.options, givenSystemOptions(command, system), 'new');
+  return withImpliedOptions(system.options, givenSystemOptions(command, system), 'new');
 }
 
 export function hasSystemOptions(command: Command): boolean {

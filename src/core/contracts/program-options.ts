@@ -1,11 +1,17 @@
 // `--release`, `--bin`, `--image` and `--source` each choose the program under test, so only one of them can apply. A
 // schema marks such options with `.meta({ choosesProgram: true })`. The option `release` may also have `pinned`, its
-// default version, and `formerly`, the version that Assay used before it stored one.
+// default version. Any option may have `formerly`, the value that applied before the option existed.
 import { AssayError } from '../kernel/errors.js';
 import type { OptionsSchema } from './options.js';
 import type { OptionValues } from './upgrades.js';
 
 type Schema = Pick<OptionsSchema, 'shape'>;
+
+/** Where options come from. An older schedule showed its failure before the options with `formerly` existed. */
+export type Origin = 'new' | 'stored' | 'older-schedule';
+
+/** Matches `3.7.4`, `0.10.0-alpha.1` and `1.0.14.Final`. */
+export const VERSION = /^\d+\.\d+\.\d+([-+.][\w.+-]+)?$/;
 
 /** The names of the given options that choose the program. */
 export function programOptionsIn({ shape }: Schema, given: OptionValues): string[] {
@@ -29,22 +35,36 @@ export function withChanges(
 }
 
 /**
- * Adds the default release unless the options choose a program. Results then name their version, and keep it when the
- * default changes.
+ * Adds the values that options imply. Unless they choose a program, they get a release: results then name their version,
+ * and keep it when the default changes. So stored options without a release are older than that option. Other options
+ * are not stored at their default, and get their former value only in an older schedule.
  *
- * @param origin whether the options are for a new run, or may have been stored before they had a release
- * @throws AssayError `bad-option` if they name a release and another program
+ * @throws AssayError as {@link requireOneProgram} does
  */
-export function withRelease<Options extends OptionValues>(
+export function withImpliedOptions<Options extends OptionValues>(
   schema: Schema,
   options: Options,
-  origin: 'new' | 'stored',
+  origin: Origin,
 ): Options {
-  const { pinned, formerly = pinned } = schema.shape.release?.meta?.() ?? {};
-  if (pinned === undefined) return options;
+  requireOneProgram(schema, options);
+  const hasProgram = programOptionsIn(schema, options).length > 0;
+  const impliedBy = (name: string, { pinned, formerly }: OptionValues = {}): unknown => {
+    if (name !== 'release' || pinned === undefined) return origin === 'older-schedule' ? formerly : undefined;
+    if (hasProgram) return undefined;
+    return origin === 'new' ? pinned : (formerly ?? pinned);
+  };
+  const implied = Object.entries(schema.shape)
+    .map(([name, field]) => [name, impliedBy(name, field.meta?.())] as const)
+    .filter(([name, value]) => value !== undefined && options[name] === undefined);
+  return { ...options, ...Object.fromEntries(implied) };
+}
+
+/** @throws AssayError `bad-option` if the options name a release and another program */
+export function requireOneProgram(schema: Schema, options: OptionValues): void {
   const chosen = programOptionsIn(schema, options);
-  if (chosen.length === 0) return { ...options, release: origin === 'new' ? pinned : formerly };
-  if (chosen.length === 1 || !chosen.includes('release')) return options;
+  if (chosen.length < 2 || !chosen.includes('release')) return;
+  // A default that is no version, such as Debian's release, says nothing wrong about the other program.
+  if (!isVersion(options.release) && options.release === schema.shape.release?.safeParse(undefined).data) return;
   throw new AssayError(
     'bad-option',
     `--${chosen.join(' and --')} each choose the program to test`,
@@ -52,7 +72,7 @@ export function withRelease<Options extends OptionValues>(
   );
 }
 
-/** For stored options, whose schema is not at hand. A user's option `release` may mean something else. */
+/** For options as they were given or stored. A user's option `release` may mean something else. */
 export function isVersion(release: unknown): boolean {
-  return /^v?\d+\.\d+\.\d/.test(String(release));
+  return VERSION.test(String(release).replace(/^v/, ''));
 }

@@ -1,5 +1,5 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
-import type { OptionsSchema } from '../../core/contracts/options.js';
+import type { Origin } from '../../core/contracts/program-options.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { breaksEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -56,15 +56,10 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
   return !hasGuests && (readsFirst || isDefault) ? { ...all, readsFirst } : all;
 }
 
-/**
- * Turns on the system's options with the mark `ofOlderSchedules`, for a schedule that showed its failure before they
- * existed. They came in the same revision as the newer disk.
- */
-export function withOlderAdapter(options: RunOptions, { shape }: Pick<OptionsSchema, 'shape'>): RunOptions {
-  const names = Object.keys(shape).filter((name) => shape[name]?.meta?.()?.ofOlderSchedules);
-  if (names.length === 0 || !keepsOlderDisk(options)) return options;
-  const older = Object.fromEntries(names.map((name) => [name, 'true']));
-  return { ...options, systemOptions: { ...older, ...options.systemOptions } };
+/** The system's options with a former value came in the same revision as the newer disk. */
+export function originOfOptions(run: RunOptions): Origin {
+  if (!run.schedule) return 'new';
+  return keepsOlderDisk(run) ? 'older-schedule' : 'stored';
 }
 
 /** A user's nemesis may have an option `load` of its own. */

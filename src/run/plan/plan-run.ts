@@ -2,7 +2,7 @@ import type { Backend } from '../../backends/cluster.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
-import { withRelease } from '../../core/contracts/program-options.js';
+import { withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
@@ -26,7 +26,7 @@ import { fileOf, isBuiltInFile } from '../catalogue/plugin-files.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
-import { withNewerDefaults, withOlderAdapter } from './newer-defaults.js';
+import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
 import { isOfAudit, type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
@@ -52,12 +52,11 @@ export interface RunPlan {
  *
  * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
  */
-export async function planRun(written: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
-  const given = withOlderAdapter(written, findSystem(written, catalogue).options);
-  const system = findSystem(given, catalogue);
+export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
+  const schema = find('system', given.system, catalogue.systems).options;
+  const options = { ...given, systemOptions: withImpliedOptions(schema, given.systemOptions, originOfOptions(given)) };
+  const system = findSystem(options, catalogue);
   requireFlat(system);
-  const origin = given.schedule ? 'stored' : 'new';
-  const options = { ...given, systemOptions: withRelease(system.options, given.systemOptions, origin) };
   const backend = find('backend', options.backend, catalogue.backends);
   const traits = traitsOf(options.backend, catalogue);
   const workload = findWorkload(system, options.workload, catalogue);

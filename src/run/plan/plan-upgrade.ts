@@ -1,6 +1,6 @@
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { programOptionsIn, withChanges } from '../../core/contracts/program-options.js';
+import { programOptionsIn, requireOneProgram, withChanges } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
@@ -51,6 +51,7 @@ export function planUpgrade(
       `It can change: ${upgrades.options.join(', ')}.`,
     );
   }
+  requireOneProgram(system.options, changes);
   const parsed = parseOptions(
     `system ${system.name}`,
     system.options,

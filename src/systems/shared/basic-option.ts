@@ -3,7 +3,7 @@ import { flag } from 'assay/plugin';
 /** The option with which an adapter has the client and the command with which older schedules were recorded. */
 export const BASIC = flag(false).meta({
   description: 'use the npm client and fixed members, as schedules from earlier versions of Assay do',
-  ofOlderSchedules: true,
+  formerly: 'true',
 });
 
 /** For `mayFailUnder`. */

@@ -1,8 +1,14 @@
-import { type CommandContext, type ImageRecipe, type ProgramOverRelease, type ServerImage, z } from 'assay/plugin';
+import {
+  type CommandContext,
+  type ImageRecipe,
+  type ProgramOverRelease,
+  type ServerImage,
+  VERSION,
+  z,
+} from 'assay/plugin';
 import { type OwnServer, ownImage } from './own-server.js';
 
-/** Matches `3.7.4` and `0.10.0-alpha.1`. */
-export const VERSION = /^\d+\.\d+\.\d+(-[\w.-]+)?$/;
+export { VERSION };
 
 /** The value of `--release` for the package in Assay's own images. */
 export const DEBIAN = 'bookworm';
@@ -33,7 +39,7 @@ export function releaseOption(description: string, { usual, formerly, names }: R
     .meta({ description, choosesProgram: true, ...(usual !== DEBIAN && { pinned: usual, formerly }) });
 }
 
-/** The arguments for `refine` that reject another release than the default together with the user's own program. */
+/** @deprecated Assay itself refuses a release together with another option that has `choosesProgram`. */
 export function oneRelease(
   usual: string,
   others: readonly string[] = ['image', 'bin'],
@@ -45,7 +51,7 @@ export function oneRelease(
 }
 
 interface Server {
-  /** The program over the published package. `folder` is a file URL, or the name of one of Assay's programs. */
+  /** The program over the published package. `folder` is a path or a file URL. A bare name means one of Assay's programs. */
   readonly program: Omit<ProgramOverRelease, 'release'>;
   /** Where the image has the binary, or the folder of jars, with which a run begins. */
   readonly path: string;
@@ -71,8 +77,8 @@ export class Releases {
     const copy: Record<string, string> = {};
     const programs: Record<string, ProgramOverRelease> = {};
     const packaged = new Set<string>();
-    const folder =
-      program.folder instanceof URL ? program.folder : `${import.meta.dirname}/../programs/${program.folder}`;
+    const isBuiltIn = /^[\w-]+$/.test(String(program.folder));
+    const folder = isBuiltIn ? `${import.meta.dirname}/../programs/${program.folder}` : program.folder;
     for (const options of all) {
       const { bin, release = DEBIAN } = options;
       const path = this.pathOf({ options, firstOptions: first });

@@ -31,7 +31,6 @@ describe("the user's own server", () => {
   });
 
   it("is not swapped for Debian's etcd", () => {
-    expect(() => etcd.options.parse({ bin: './mine', release: 'trixie' })).toThrow('cannot be given together');
     expect(etcd.upgrades?.otherVersion(etcd.options.parse({ image: 'mine:1' }))).toBeUndefined();
   });
 

@@ -3,13 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { versionsOf } from '../../../src/backends/upgrades.js';
 import { namesFix } from '../../../src/campaign/changed/changes.js';
 import { defaultBackendOf } from '../../../src/core/contracts/node-traits.js';
-import { withRelease } from '../../../src/core/contracts/program-options.js';
+import { withImpliedOptions } from '../../../src/core/contracts/program-options.js';
 import { type ContainerNode, type ImageRecipe, imageOf } from '../../../src/core/contracts/system.js';
 import { programOf } from '../../../src/guests/hosting/programs.js';
 import { findSystem, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../src/run/plan/changed-options.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
+import { Releases } from '../../../src/systems/shared/releases.js';
 
 const catalogue = await loadCatalogue(undefined);
 const named = (system: string) => findSystem({ system }, catalogue);
@@ -44,6 +45,36 @@ describe('a server', () => {
     await expect(planRun(options, catalogue)).rejects.toThrow('would restart with the same program');
   });
 
+  it.each([
+    ['etcd', { release: 'trixie', bin: './a' }],
+    ['nats', { release: '2.15.3', image: 'mine' }],
+    ['zookeeper', { release: '3.9.6', bin: './a' }],
+    ['openraft', { release: '0.9.26', bin: './a' }],
+    ['ratis', { release: '3.0.0', bin: './a' }],
+  ])('%s refuses %j', async (name, systemOptions) => {
+    const options = runOptions({ system: name, systemOptions, backend: 'sim' });
+    await expect(planRun(options, catalogue)).rejects.toThrow('each choose the program');
+  });
+
+  it("takes the user's build together with the default release of Debian", () => {
+    const given = { release: 'bookworm', bin: './a' };
+    expect(withImpliedOptions(system.options, given, 'new')).toEqual(given);
+  });
+
+  it.each([
+    ['new', {}, {}],
+    ['stored', {}, {}],
+    ['older-schedule', { bin: './a' }, { bin: './a', basic: 'true' }],
+    ['older-schedule', { basic: 'false' }, { basic: 'false' }],
+  ] as const)('has its former client only in an older schedule: %s with %j', (origin, given, expected) => {
+    expect(withImpliedOptions(named('nats').options, given, origin)).toEqual(expected);
+  });
+
+  it.each(['./node', '/my/node', 'file:///my/node'])("is built from the user's folder %s", (folder) => {
+    const releases = new Releases({ program: { folder, package: 'lib' }, path: '/server' });
+    expect(releases.image([{ release: '1.0.0' }])).toMatchObject({ programs: { '/server': { folder } } });
+  });
+
   it('runs in the simulator by default only as a published release', () => {
     const given = [{}, { release: 'trixie' }, { bin: './a' }, { release: '3.7.4' }];
     expect(given.map((options) => defaultBackendOf(system, options))).toEqual(['docker', 'docker', 'docker', 'sim']);
@@ -61,7 +92,7 @@ describe('a library', () => {
     ['ratis', 'programs/ratis/pom.xml', '<release.version>#<'],
     ['etcd-raft', 'libraries/etcd/go.sum', 'raft/v3 v# '],
   ])('%s defaults to the release that %s pins', (system, file, text) => {
-    const { release } = withRelease<{ release?: string }>(named(system).options, {}, 'new');
+    const { release } = withImpliedOptions<{ release?: string }>(named(system).options, {}, 'new');
     expect(readFileSync(`src/systems/${file}`, 'utf8')).toContain(text.replace('#', String(release)));
   });
 
@@ -82,7 +113,7 @@ describe('a library', () => {
   });
 
   it('takes a release or a checkout, but not both', () => {
-    expect(() => withRelease(named('etcd-raft').options, { release: '3.7.0', source: '.' }, 'new')).toThrow(
+    expect(() => withImpliedOptions(named('etcd-raft').options, { release: '3.7.0', source: '.' }, 'new')).toThrow(
       '--release and --source',
     );
   });
