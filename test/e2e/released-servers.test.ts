@@ -30,6 +30,16 @@ describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published relea
     expect(counts.leaderChanges).toBeGreaterThan(0);
   });
 
+  inTurn(it)('of zookeeper serves the npm client of older schedules, also after its leader was killed', async () => {
+    const { counts } = await validRun(
+      [...ZOOKEEPER, '--basic'],
+      'kill:target=leader,interval=1s,duration=3s,rounds=1',
+      6,
+    );
+    expect(counts.leaderChanges).toBeGreaterThan(0);
+    expect(counts.ok).toBeGreaterThan(30);
+  });
+
   inTurn(it)('of zookeeper shrinks to two members and grows again, and its nodes agree on them', async () => {
     const record = await validRun(ZOOKEEPER, 'membership:change=shrink,interval=1s,duration=3s,rounds=1', 10);
     expect(summaryOf(record, 'reported-status')).toContain('The nodes agreed on the members.');

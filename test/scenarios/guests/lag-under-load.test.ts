@@ -11,8 +11,17 @@ const EPISODES = ['1', '2'].map((episode) => ({ name: 'partition', options: { ..
 const ONE_CUT = { nemeses: [{ name: 'partition', options: CUT }], timeLimitMs: 45_000 };
 const FOR_EVER = 1e9;
 
-/** A run in which n3 stops following for this long after each partition. */
-async function lagging(pauseMs: number, more: Partial<RunOptions>, promises: object = { electionMs: 500 }) {
+/**
+ * A run in which n3 stops following for this long after each partition.
+ *
+ * @param electedAt the commit index at which n1 begins its second term
+ */
+async function lagging(
+  pauseMs: number,
+  more: Partial<RunOptions>,
+  promises: object = { electionMs: 500 },
+  electedAt = FOR_EVER,
+) {
   const system = defineSystem({
     name: 'following',
     offers: ['read', 'write'],
@@ -31,7 +40,8 @@ async function lagging(pauseMs: number, more: Partial<RunOptions>, promises: obj
       ),
     async status(requests, node) {
       const { body } = Object(await requests.request(node, { method: 'GET', path: '/status', timeoutMs: 1000 }));
-      return body ? { up: true, leader: 'n1', term: 1, commitIndex: body.commitIndex } : { up: false };
+      if (!body) return { up: false };
+      return { up: true, leader: 'n1', term: body.commitIndex < electedAt ? 1 : 2, commitIndex: body.commitIndex };
     },
     promises,
   }) as System;
@@ -70,4 +80,11 @@ inTurn(it)('an episode waits for a lagging node, and is the last if that node st
   expect(await lagging(FOR_EVER, { nemeses: EPISODES })).toMatchObject({ verdict: 'invalid', starts: { length: 1 } });
   const older = await lagging(FOR_EVER, { nemeses: EPISODES, awaitsCatchUp: false });
   expect(older).toMatchObject({ verdict: 'valid', starts: { length: 2 } });
+});
+
+inTurn(it)('an episode waits longer under a new leader, so the lagging node is still judged', async () => {
+  const usual = await lagging(FOR_EVER, { nemeses: EPISODES });
+  const reelected = await lagging(FOR_EVER, { nemeses: EPISODES }, undefined, 45);
+  expect(reelected).toMatchObject({ verdict: 'invalid', starts: { length: 1 } });
+  expect(reelected.anomalies?.[0]?.toUs).toBeGreaterThan(Number(usual.anomalies?.[0]?.toUs) + 5e6);
 });

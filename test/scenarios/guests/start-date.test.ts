@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { defineSystem, httpClient, outcomes } from 'assay/plugin';
 import { execaSync } from 'execa';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -11,17 +11,20 @@ import { dateWithin } from '../../../src/guests/hosting/start-date.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { lacksSupervisor } from '../../support/native.js';
 import { temporaryFolder } from '../../support/program.js';
 import { lack } from '../../support/requirements.js';
+import { inTurn } from '../../support/turns.js';
 
 const DAY_MS = 86_400_000;
+const cannotSupervise = await lacksSupervisor();
 
 function issue() {
   const folder = temporaryFolder();
   const file = join(folder, 'cert.pem');
   execaSync(
     'openssl',
-    [...'req -x509 -newkey rsa:1024 -nodes -subj /CN=n1 -days 30 -keyout key -out'.split(' '), file],
+    [...'req -x509 -newkey ed25519 -nodes -subj /CN=n1 -days 30 -keyout key -out'.split(' '), file],
     { cwd: folder },
   );
   const pem = readFileSync(file, 'utf8');
@@ -43,15 +46,31 @@ async function runServer(
     "require('node:http').createServer((_, answer) => answer.end('null')).listen(8080);",
   ];
   writeFileSync(program, lines.join('\n'));
+  return await runNode({ program, ...node });
+}
+
+/** The record of a short run, and the bodies of the node's answers. */
+async function runNode(node: { program: string; command: string[]; startDate?: string }) {
+  const answers = new Set<unknown>();
+  const outcome = (_: number, body: unknown) => {
+    answers.add(body);
+    return outcomes.ok(null);
+  };
   const system = defineSystem({
     name: 'dated',
     offers: ['read', 'write'],
-    node: { program, clientPort: 8080, ...node },
-    client: (context) => httpClient(context, { request: () => ({ path: '/' }), outcome: () => outcomes.ok(null) }),
+    node: { clientPort: 8080, ...node },
+    client: (context) => httpClient(context, { request: () => ({ path: '/' }), outcome }),
   }) as System;
   const catalogue = { ...(await loadCatalogue(undefined)), systems: new Map([['dated', system]]) };
   const options = runOptions({ system: 'dated', nodes: 1, nemeses: [], timeLimitMs: 500, rate: 20, seed: 1 });
-  return await performTrial(options, { catalogue, signal: new AbortController().signal });
+  const record = await performTrial(options, { catalogue, signal: new AbortController().signal });
+  return { ...record, answers: [...answers] };
+}
+
+function skipYear(): void {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 365 * DAY_MS });
+  onTestFinished(() => void vi.useRealTimers());
 }
 
 describe.skipIf(lack('openssl', findInPath('openssl') ? undefined : 'there is no command `openssl`'))(
@@ -62,10 +81,20 @@ describe.skipIf(lack('openssl', findInPath('openssl') ? undefined : 'there is no
       const today = await runServer(issued, { command: ['server', `--cert=${issued.file}`] });
       expect(today.counts.ok).toBeGreaterThan(0);
       expect(today.facts.startDate).toBe(new Date(issued.validity.fromMs + DAY_MS).toISOString());
-      vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 365 * DAY_MS });
-      onTestFinished(() => void vi.useRealTimers());
+      skipYear();
       const later = await runServer(issued, { command: ['server', `--cert=${issued.file}`] });
       expect([later.facts.startDate, later.counts]).toEqual([today.facts.startDate, today.counts]);
+    });
+
+    inTurn(it.skipIf(cannotSupervise))('passes a TLS handshake, which repeats to the byte a year later', async () => {
+      const { folder, file } = issue();
+      const command = ['node', resolve('test/guests/native/handshake.cjs'), file, join(folder, 'key')];
+      const node = { program: process.execPath, command };
+      const today = await runNode(node);
+      expect(today.answers).toEqual([expect.stringMatching(/^TLSv1.3 [\da-f]{64,}$/)]);
+      skipYear();
+      expect((await runNode(node)).answers).toEqual(today.answers);
+      expect((await runNode({ ...node, startDate: '2025-01-01' })).answers).toEqual(['CERT_NOT_YET_VALID']);
     });
 
     it('needs `startDate` if nothing names it, and the error says so', async () => {
