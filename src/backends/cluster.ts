@@ -110,8 +110,8 @@ export interface NodeObservers {
   readonly onTcpWait: OnTcpWait;
   /** Called for each line that a guest of the simulator logs. */
   readonly onLogLine: (timeUs: Micros, node: NodeId, text: string) => void;
-  /** Called when a guest of the simulator has changed or synced a file. */
-  readonly onDiskStep: (timeUs: Micros, node: NodeId, step: string, path: string) => void;
+  /** Called when a guest of the simulator has changed or synced a file. It `isStarting` until it sends something. */
+  readonly onDiskStep: (timeUs: Micros, node: NodeId, step: string, path: string, isStarting?: boolean) => void;
   /** Called when a guest of the simulator has lost power. */
   readonly onDiskLoss: (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]) => void;
   /** Called for each trapped system call of a Linux program in the simulator. Setting it slows the run down. */

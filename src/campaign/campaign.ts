@@ -5,6 +5,7 @@ import { AssayError } from '../core/kernel/errors.js';
 import { joinTallies } from '../results/store/assertion-tally.js';
 import { type CampaignRecord, type Shard, storedRunsOf } from '../results/store/campaign-record.js';
 import { deleteResult } from '../results/store/clean-results.js';
+import { sumOfFileOperations } from '../results/store/file-operations.js';
 import { joinCoverage } from '../results/store/function-coverage.js';
 import type { RunFolder } from '../results/store/results.js';
 import { episodesIn } from '../results/store/run-record.js';
@@ -411,6 +412,8 @@ class Loop {
         turn.learn(runs);
         const neverTaken = neverTakenInAll([record.neverTaken, ...runs.map((run) => run.neverTaken)]);
         if (neverTaken) record.neverTaken = neverTaken;
+        const fileOperations = sumOfFileOperations([record, ...runs].map((each) => each.fileOperations));
+        if (fileOperations) record.fileOperations = fileOperations;
         const functions = joinCoverage([record.functions, ...runs.map((run) => run.functions)]);
         if (functions) record.functions = functions;
         const assertions = joinTallies([record.assertions, ...runs.map((run) => run.assertions)]);

@@ -11,6 +11,7 @@ import {
   storedRunsOf,
 } from '../results/store/campaign-record.js';
 import { copyRun } from '../results/store/copy-run.js';
+import { sumOfFileOperations } from '../results/store/file-operations.js';
 import { joinCoverage } from '../results/store/function-coverage.js';
 import { knownFailuresText } from '../results/store/known-failures.js';
 import { readCampaign } from '../results/store/open-campaign.js';
@@ -106,6 +107,7 @@ export async function mergeShards(
     ...(build && { build }),
     ...rules.merge?.(parts, missing.length === 0),
     caveats: sumOfCaveats(parts.map(caveatsOf)),
+    fileOperations: sumOfFileOperations(parts.map(({ fileOperations }) => fileOperations)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     assertions: joinTallies(parts.map(({ assertions }) => assertions)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),

@@ -211,6 +211,7 @@ function summaryOf(
     ...(!isExcused && observes !== 'moments' && { signs: signs.conclude(record, failures[0]) }),
     caveats: caveatsOfRun(checks, example),
     ...(isStored && !isKept && { exampleId: runId }),
+    ...(record.fileOperations && { fileOperations: record.fileOperations }),
     neverTaken: neverTakenIn(record.checks),
     ...(record.assertions && { assertions: record.assertions }),
   };

@@ -52,6 +52,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly builds?: readonly Build[];
   readonly situations?: readonly string[];
   readonly neverTaken?: readonly string[] | undefined;
+  readonly fileOperations?: RunRecord['fileOperations'];
   readonly functions?: FunctionCoverage;
   readonly assertions?: readonly AssertionTally[] | undefined;
   readonly cameTrue?: readonly CameTrue[];

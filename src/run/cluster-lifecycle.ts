@@ -11,7 +11,7 @@ import { runNodes } from '../core/kernel/ids.js';
 import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
 import { nodesOf } from '../core/ports/faults.js';
-import { awaitedFunctions } from './faults/aim.js';
+import { awaitedFunctions, awaitsFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
 import type { RunPlan } from './plan/plan-run.js';
@@ -107,7 +107,6 @@ function faultSettings(run: RunContext): FaultSettings {
 
 function simulatorSettings({ plan, environment, cutOff, progress, commands }: RunContext): SimulatorSettings {
   const { options } = plan;
-  const isAimed = [...plan.nemeses, ...(options.schedule?.faults ?? [])].some(({ at }) => at);
   return {
     isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
     isLean: options.lean === true,
@@ -122,7 +121,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands }: Ru
     pinsHost: options.pinsHost === true,
     hasLinuxTcp: options.linuxTcp === true,
     holdsThreads: options.holdsThreads === true,
-    seesFunctions: isAimed || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
+    seesFunctions: awaitsFunctions(plan) || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],
     onlooker: environment.onlooker,
     onBusy: () => {

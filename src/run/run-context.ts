@@ -21,6 +21,7 @@ import type { RunEnvironment } from './environment.js';
 import { ChangedMembers } from './faults/changed-members.js';
 import { Cues } from './faults/cues.js';
 import { FaultyNodes } from './faults/faulty-nodes.js';
+import { FileOperations } from './faults/file-operations.js';
 import { Roles } from './faults/roles.js';
 import { Hooks } from './hooks.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
@@ -49,6 +50,7 @@ export class RunContext {
   readonly ownSteps: OwnSteps | undefined;
 
   readonly cues = new Cues();
+  readonly files: FileOperations;
   readonly faulty: FaultyNodes;
   readonly members: ChangedMembers;
   /** Only if all names in the run's schedule stand for roles. */
@@ -97,6 +99,7 @@ export class RunContext {
     const ownNames = ownNamesOf(system);
     if (ownNames.length > 0) this.facts.hostNames = ownNames.map((pair) => pair.join(' is ')).join(', ');
     this.progress = new ProgressReporter(plan, this.counts, waitedUs, environment.onProgress);
+    this.files = new FileOperations(options.triedFiles);
     this.faulty = new FaultyNodes(plan);
     this.members = new ChangedMembers(options.nodes, system);
     this.roles = options.schedule?.firstLeader === undefined ? undefined : new Roles();

@@ -5,6 +5,7 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { type AimedBytes, aimAt, lossOfFile } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import { shortName } from '../../core/ports/functions.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
@@ -123,7 +124,7 @@ function matchOf(
 
 function missed({ fault, at }: Step, course: Course): string {
   return at
-    ? `${at.node} did not enter \`${shortName(at.function)}\``
+    ? `${at.node} did not ${isFileOperation(at.function) ? 'reach' : 'enter'} \`${shortName(at.function)}\``
     : `the fault "${nameOf(fault, course)}" did not happen`;
 }
 

@@ -1,6 +1,8 @@
-// A change may remove, rename or renumber the function or lock at which a fault begins. README.md has the rules.
+// A change may remove, rename or renumber the function, lock or file operation at which a fault begins. README.md has the rules.
+
 import { distance } from 'fastest-levenshtein';
 import type { Micros } from '../../core/kernel/units.js';
+import { isFileOperation, namesOperation } from '../../core/ports/file-operations.js';
 import { functionsNamed, lockOf, withoutParameters } from '../../core/ports/function-names.js';
 import { type SeenFunction, shortName } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -34,9 +36,12 @@ export function awaitedLocations(
 ): AwaitedLocation[] {
   const entered = injections.flatMap(({ at }) => at?.function ?? []);
   return [...new Set(faults.flatMap(({ at }) => at?.function ?? []))].map((name) => {
-    const isEntered = functionsNamed(name, entered).length > 0;
+    const isEntered = isFileOperation(name)
+      ? entered.some((each) => namesOperation(name, each))
+      : functionsNamed(name, entered).length > 0;
     const isRenumbered = (other: string): boolean => isLock(name) && isLock(other) && ownerOf(other) === ownerOf(name);
     const neighbours = functions
+      .filter((other) => isFileOperation(other.name) === isFileOperation(name))
       .flatMap(({ name: other, firstUs }) =>
         other === name || firstUs === undefined || (isEntered && !isRenumbered(other))
           ? []
@@ -108,7 +113,10 @@ export class MovedLocations {
 /** Undefined unless attempts were made at the neighbours of a location. */
 export function describeMoved(tries: readonly Try[]): string | undefined {
   const name = tries.find(({ instead }) => instead)?.instead;
-  return name && `The program no longer reaches \`${name}\`, so the attempts used the functions and locks around it.`;
+  return (
+    name &&
+    `The program no longer reaches \`${name}\`, so the attempts used the ${isFileOperation(name) ? 'file operations' : 'functions and locks'} around it.`
+  );
 }
 
 function waitingFor(names: ReadonlyMap<string, string>, options: RunOptions): RunOptions {

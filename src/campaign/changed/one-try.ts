@@ -71,16 +71,17 @@ export class TryWatch {
   }
 
   conclude(record: RunRecord): WatchedTry {
-    const { course, failure, functions } = this;
+    const { course, failure, functions = [] } = this;
     const { schedule } = this.options;
     const tried = tryOf(record, course, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
     const finding = findingOf(record.checks, failure);
-    const mayHaveMoved = schedule && functions && isOfOtherProgram(schedule, record.facts);
+    const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: course.startUs }));
+    const mayHaveMoved = schedule?.faults.some(({ at }) => at) && isOfOtherProgram(schedule, record.facts);
     return {
       ...tried,
       setup: setupOfRun(record, failure),
-      awaited: mayHaveMoved ? awaitedLocations(schedule, course, functions) : undefined,
+      awaited: schedule && mayHaveMoved ? awaitedLocations(schedule, course, [...functions, ...operations]) : undefined,
       renamed: finding && !sameFailure(failure, failureIn(finding)) ? failureIn(finding) : undefined,
       told: shown && toldBy(record, shown),
     };

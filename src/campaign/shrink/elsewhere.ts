@@ -1,5 +1,6 @@
 import type { Abilities } from '../../core/contracts/system.js';
 import { breaksEarly, type Fault } from '../../core/ports/faults.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
@@ -7,6 +8,7 @@ import type { Failure } from '../../results/verdict/failure.js';
 import { find, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { damagesFiles } from '../../run/faults/file-damage.js';
+import { NO_FILES } from '../../run/plan/plan-file-operation.js';
 import { hasThreads, NO_FUNCTIONS, NO_THREADS } from '../../run/plan/unsupported-faults.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
@@ -42,7 +44,9 @@ export async function scheduleFor(
     if (reason !== undefined) return [];
     if (at && !hasThreads(abilities))
       changes.add(
-        `The fault ${fault.kind} is injected without waiting for the function call that triggered it: ${NO_FUNCTIONS}.`,
+        isFileOperation(at.function)
+          ? `The fault ${fault.kind} is injected without waiting for its file operation: ${NO_FILES}.`
+          : `The fault ${fault.kind} is injected without waiting for the function call that triggered it: ${NO_FUNCTIONS}.`,
       );
     if (fault.kind === 'cut' && breaksEarly(fault) && !abilities.reset.able) {
       changes.add('Partitions do not force connections to break early: the real kernel decides when they break.');

@@ -1,5 +1,6 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { STANDSTILL_US } from '../../results/story/standstill.js';
@@ -11,6 +12,9 @@ type Nemesis = RunOptions['nemeses'][number];
 
 /** A function may seldom run, and a round waits for it about as long as its interval. */
 const AIMED_INTERVAL = '2000ms';
+
+/** More crashes than a short hunt has. */
+const OFTEN_TRIED = 20;
 
 /** A further hunt without episodes lasts this many times as long as the faults that it stands for. */
 const HUNTED_LENGTH = 2;
@@ -120,6 +124,7 @@ export class FailingEpisodes {
     const suspect = suspects[number % suspects.length];
     const run = suspect && this.hunted([Math.max(0, this.at(suspect.fromUs))]);
     const isDrawn = ({ options }: Nemesis) => options.at === 'any' || options.at === 'rare';
+    if (run && isFileOperation(suspect?.function)) return this.aimedAtFiles(run);
     if (!run?.nemeses.some(isDrawn)) return undefined;
     const rounds = number < suspects.length ? '1' : '2';
     const changeOf = (nemesis: Nemesis) =>
@@ -130,6 +135,14 @@ export class FailingEpisodes {
       ...run,
       nemeses: run.nemeses.map((each) => ({ ...each, options: { ...each.options, ...changeOf(each) } })),
     };
+  }
+
+  /** Makes the suspected file operations the least tried ones. */
+  private aimedAtFiles(run: RunOptions): RunOptions {
+    const { record, involved } = this.failing;
+    const isSuspect = (name: string) => involved.suspects?.some((each) => each.function === name);
+    const tried = Object.keys(record.fileOperations ?? {}).map((name) => [name, isSuspect(name) ? 0 : OFTEN_TRIED]);
+    return { ...run, triedFiles: Object.fromEntries(tried) };
   }
 
   /** The episodes that had a fault of one of these nemeses. */

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { parseFileOperation } from '../../core/ports/file-operations.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { HEALS, type RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
@@ -39,6 +40,7 @@ interface RunFlags extends LoadFlags {
   readonly restartCrashed?: boolean;
   readonly mostFaulty?: number;
   readonly holdsThreads?: boolean;
+  readonly triedFiles?: string;
   readonly startTimeout?: number;
   readonly nodeClients?: number;
   readonly checkBudget: number;
@@ -96,6 +98,10 @@ export function addRun(program: Command, session: Session): void {
       }),
     )
     .option('--holds-threads', 'give Go programs two simulated CPUs; runs with thread pauses do this automatically')
+    .option(
+      '--tried-files <counts>',
+      'crashes of earlier runs at each file operation, for at=any-file; a hunt sets this',
+    )
     .optionsGroup('Verdict and results:')
     .addOption(checkBudgetFlag())
     .addOption(seedFlag())
@@ -143,12 +149,19 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     ...(flags.restartCrashed && { restartsCrashed: true }),
     ...(flags.mostFaulty !== undefined && { mostFaulty: flags.mostFaulty }),
     ...(flags.holdsThreads && { holdsThreads: true }),
+    ...(flags.triedFiles && { triedFiles: Object.fromEntries(flags.triedFiles.split(',').map(triedFile)) }),
     ...(nodeClients && { nodeClients }),
     ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: flags.checkBudget,
     seed: flags.seed ?? randomSeed(),
     ...switched(flags.turnOff?.split(',').map(defaultNamed) ?? [], false),
   };
+}
+
+function triedFile(text: string): [operation: string, crashes: number] {
+  const [, name = '', crashes] = /^(.*)=(\d{1,9})$/.exec(text) ?? [];
+  if (parseFileOperation(name)) return [name, Number(crashes)];
+  throw badValue('tried-files', text, 'Write each operation with its count, as in sync:/assay/data/log=2.');
 }
 
 function defaultNamed(text: string): (typeof NEWER_DEFAULTS)[number] {

@@ -83,7 +83,7 @@ export interface FaultEvent {
   readonly nemesis: string;
   readonly phase: 'inject' | 'heal';
   readonly fault: Fault;
-  /** The entry into a function that the fault has waited for. */
+  /** The entry into a function, or the file operation, that the fault has waited for. */
   readonly at?: Entry;
   readonly probe: ProbeResult;
 }

@@ -1,5 +1,6 @@
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
+import { describeFileOperation, parseFileOperation } from './file-operations.js';
 import { lockOf } from './function-names.js';
 
 /** A function of the nodes' program or one of its locks, and what a run has seen of it. */
@@ -19,7 +20,7 @@ export interface SeenFunction {
   readonly mayHaveRun: boolean;
 }
 
-/** The entry into a function, or the taking of a lock, at which a fault begins. */
+/** The entry into a function, the taking of a lock, or the file operation at which a fault begins. */
 export interface Entry {
   readonly node: NodeId;
   readonly function: string;
@@ -31,7 +32,7 @@ export interface Entry {
   readonly sinceUs: Micros;
 }
 
-/** An entry at which a thread stays until it is released. */
+/** An entry at which a thread stays until it is released. A file operation holds no thread. */
 export interface Entered extends Entry {
   readonly thread: number;
   release(): void;
@@ -75,6 +76,8 @@ export function shortName(name: string): string {
 
 /** What the node does at an entry: "enters `kv::put` (kv.cc:12)", or "takes lock 2 in `kv::serve`". */
 export function describeEntry({ function: place, source }: Pick<Entry, 'function' | 'source'>): string {
+  const operation = parseFileOperation(place);
+  if (operation) return describeFileOperation(operation);
   const { function: name, lock } = lockOf(place);
   const does = lock === undefined ? 'enters' : `takes lock ${lock} in`;
   return `${does} \`${shortName(name)}\`${source ? ` (${source})` : ''}`;

@@ -175,6 +175,7 @@ export class GuestNode extends SimNode {
     // Damage that one process has read may stop the next one too.
     this.disk.wasFaultMet &&= this.disk.isDamaged;
     host.hasPower = true;
+    host.hasSent = false;
     this.lastBoot ??= new Boot(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
     this.caveats.ofProcess = [];
     const toLog = (line: string) => this.addToLog(line);
@@ -216,6 +217,7 @@ export class GuestNode extends SimNode {
       random: this.random.fork(`process ${this.incarnation}`),
       onOutput: (to, bytes) => {
         if (to === 'stderr') options.onStderr?.(id, bytes);
+        host.hasSent ||= to === 'stdout' && !this.logsStdout;
         outputs[to].push(bytes);
         if (role.read && outputs.stdout.tooLong.count > 0) {
           throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
@@ -224,7 +226,7 @@ export class GuestNode extends SimNode {
       onDiskStep: (step, path, written) => {
         if (written) toLogFile?.(path, written);
         this.outlets?.onDiskStep(step, path);
-        options.onDiskStep?.(world.nowUs, id, step, path);
+        options.onDiskStep?.(world.nowUs, id, step, path, !host.hasSent);
       },
       onCalls: (...calls) => this.calls.set(this.incarnation, calls),
       onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),

@@ -5,6 +5,7 @@ import { assertionTalliesSchema } from './assertion-tally.js';
 import { type BugsState, bugsStateSchema } from './bugs.js';
 import { calibrationSchema } from './calibration.js';
 import { type Caveats, caveatsSchema } from './caveats.js';
+import { fileOperationsSchema } from './file-operations.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownStateSchema } from './known-failures.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
@@ -335,6 +336,8 @@ export const campaignRecordSchema = z.object({
   reach: reachSchema.optional(),
   /** The actions of a user's specification that no trace took. Absent if no check knew them. */
   neverTaken: z.array(z.string()).optional(),
+  /** The sum over its runs of guests. */
+  fileOperations: fileOperationsSchema.optional(),
   /** Only for Linux programs in the simulator. */
   functions: functionCoverageSchema.optional(),
   /** The programs' own assertions. Absent if no run has reported any. */

@@ -3,6 +3,7 @@ import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
+import { fileOperationsSchema } from './file-operations.js';
 import { scheduleSchema } from './schedule.js';
 import { configurationSchema } from './setup.js';
 import { usersPluginsSchema } from './users-plugins.js';
@@ -244,6 +245,8 @@ export const runOptionsSchema = z.object({
    * such holds sets it. Its schedules keep it, and so does its record if it left out the episodes with the holds.
    */
   holdsThreads: z.boolean().optional(),
+  /** How often earlier runs have crashed a node at each file operation that they saw. `at=any-file` goes on from there. */
+  triedFiles: z.record(z.string(), z.number().int().nonnegative()).optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */
   rate: z.number().positive().max(1_000_000),
   operationTimeoutMs: z.number().positive(),
@@ -345,6 +348,8 @@ export const runRecordSchema = z.object({
   checks: z.array(checkResultSchema),
   /** The programs' own assertions. Absent if they have reported none. */
   assertions: assertionTalliesSchema.optional(),
+  /** Only for guests. */
+  fileOperations: fileOperationsSchema.optional(),
   /** `shed`: operations that were due while every process was busy, and so were dropped. */
   counts: z.object({
     ok: z.number(),

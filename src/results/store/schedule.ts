@@ -87,8 +87,8 @@ const scheduledFaultSchema = z
     nemesis: z.string(),
     fault: faultSchema,
     /**
-     * From `fromUs` on, the fault waits until this node enters this function, by default for the first time. Its end
-     * moves by as much as its beginning.
+     * From `fromUs` on, the fault waits until this node enters this function or makes this file operation, by default
+     * for the first time. Its end moves by as much as its beginning.
      */
     at: z
       .strictObject({ node: z.string(), function: z.string(), entry: z.number().int().min(1).optional() })

@@ -6,6 +6,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type Link, stallsThread } from '../../core/ports/faults.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import { lockOf } from '../../core/ports/function-names.js';
 import { describeEntry, shortName } from '../../core/ports/functions.js';
 import { byNumber, sidesOf } from '../words/describe-fault.js';
@@ -45,8 +46,9 @@ function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): s
   const { node } = begin.at;
   const name = `\`${shortName(lockOf(begin.at.function).function)}\``;
   const enters = describeEntry(begin.at);
+  const when = isFileOperation(begin.at.function) ? 'right after' : 'as';
   if (!stallsThread(fault))
-    return phase === 'inject' ? `${words}, as ${words?.startsWith(`${node} `) ? 'it' : node} ${enters}` : words;
+    return phase === 'inject' ? `${words}, ${when} ${words?.startsWith(`${node} `) ? 'it' : node} ${enters}` : words;
   if (phase === 'heal') return `${node} resumes in ${name}`;
   return `a thread of ${node} is paused${end ? ` for ${formatDuration(end.timeUs - begin.timeUs)}` : ''} as it ${enters}`;
 }

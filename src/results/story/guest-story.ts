@@ -11,6 +11,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Link, nodesOf } from '../../core/ports/faults.js';
+import { FILE_VERBS, isFileOperation } from '../../core/ports/file-operations.js';
 import { provenAtUs } from '../verdict/findings.js';
 import { LossWords } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
@@ -32,14 +33,7 @@ const ROUTINE = { share: 0.15, times: 12 } as const;
 /** A line with such a word tells more of a standstill than the other lines that come with it. */
 const COMPLAINT = /warn|error|fail|reject|refus/i;
 
-const DONE: Readonly<Record<string, string>> = {
-  write: 'writes to',
-  truncate: 'truncates',
-  create: 'creates',
-  remove: 'removes',
-  rename: 'renames a file to',
-  sync: 'syncs',
-};
+const DONE: Readonly<Record<string, string>> = { ...FILE_VERBS, write: 'writes to' };
 
 /**
  * Collects what guests did, for a story: the disk step before each crash, what the disk lost, and the last unusual
@@ -84,7 +78,8 @@ export class GuestStory {
     for (const { repetitions } of [this.messages, this.lines]) repetitions.disturb(timeUs);
     if (!hasTrait(fault.kind, 'kills')) return;
     for (const node of nodesOf(fault)) {
-      const step = this.latestSteps.get(node);
+      const isTold = event.at?.node === node && isFileOperation(event.at.function);
+      const step = isTold ? undefined : this.latestSteps.get(node);
       this.crashes.push({ timeUs, node, ...(step && timeUs - step.timeUs <= SOON_US && { step }) });
     }
   };

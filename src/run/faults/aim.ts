@@ -4,11 +4,14 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
+import { ANY_FILE, AT_START, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import { functionsNamed, lockOf, partsOf } from '../../core/ports/function-names.js';
 import { type Entered, type Functions, shortName, type Wanted } from '../../core/ports/functions.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
+import type { FileOperations, FileWait } from './file-operations.js';
+import { LeastTried } from './least-tried.js';
 import { PlaceLottery } from './place-lottery.js';
 
 /**
@@ -38,12 +41,19 @@ const RUN_BEFORE_SHARE = 0.5;
  */
 const OPERATIONS = { whileWaiting: [1, 1, 1, 2], atEntry: 3 } as const;
 
+/** The time that a fault of an episode or a sequence gets to meet a file operation. */
+export const FILE_WAIT_MS = 3000;
+
+/** For `at=any-file`: the time after which any operation will do. */
+const FILE_PATIENCE_US = usFromMs(2000);
+
 const NEAREST = 5;
 
 interface AimContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly functions: Functions | undefined;
+  readonly files: FileOperations;
   readonly load: FaultLoad | undefined;
   /** The nodes that an audit keeps away. Default: none. */
   readonly absent?: () => readonly NodeId[];
@@ -55,8 +65,11 @@ export class Aim {
   private readonly lotteries = { busy: new PlaceLottery(), seldom: new PlaceLottery(), rare: new PlaceLottery() };
   /** The waits for a place that runs seldom. One more of each keeps the first miss from ending them. */
   private readonly seldom = { waits: 1, hits: 1 };
+  private readonly leastTried: LeastTried;
 
-  constructor(private readonly context: AimContext) {}
+  constructor(private readonly context: AimContext) {
+    this.leastTried = new LeastTried(context.files);
+  }
 
   /** Whether the nemesis leaves the choice to Assay, and there is nothing to choose from. It then plays one round, as without `at`. */
   isBlind({ at }: PlannedNemesis): boolean {
@@ -66,7 +79,8 @@ export class Aim {
   /** @throws AssayError `bad-option` if the nemesis waits for a function that the program does not have */
   requireKnown({ at, nemesis }: PlannedNemesis): void {
     const { functions } = this.context;
-    if (at && functions && !isDrawn(at.name)) named(at.name, functions, `nemesis ${nemesis.name}`);
+    if (at && functions && !isDrawn(at.name) && !isFileOperation(at.name))
+      named(at.name, functions, `nemesis ${nemesis.name}`);
   }
 
   /** Undefined if no such entry comes by `untilUs`. */
@@ -81,6 +95,33 @@ export class Aim {
         : functions.next({ functions: named(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));
     if (entered && !nemesis.needsThreads) load?.add(OPERATIONS.atEntry);
     return entered;
+  }
+
+  /** The same for a file operation. Clients keep the nodes writing meanwhile. */
+  async nextFile({ at, after }: PlannedNemesis, given: Omit<FileWait, 'clock'>): Promise<Entered | undefined> {
+    const { clock, files, load } = this.context;
+    const { name = ANY_FILE, entry = 1 } = at ?? {};
+    const wait = { ...given, clock };
+    const isAtStart = name.endsWith(AT_START);
+    const waiting = isAnyFile(name)
+      ? this.leastTried.next(wait, {
+          isWanted: (operation) => !isAtStart || operation.endsWith(AT_START),
+          situation: `${name} ${after}`,
+          patienceUs: FILE_PATIENCE_US,
+        })
+      : files.named(name, entry, wait);
+    return await (load && !isAtStart ? load.probing(waiting) : waiting);
+  }
+
+  /** The note for a nemesis whose wait has ended without an entry. */
+  describeMiss({ at, nemesis }: PlannedNemesis): string {
+    const name = at?.name ?? '';
+    const made = isFileOperation(name) && !isAnyFile(name) ? Object.keys(this.context.files.counts) : [];
+    const nearest = made
+      .sort((left, right) => distance(left, name) - left.length - (distance(right, name) - right.length))
+      .slice(0, NEAREST);
+    const hint = nearest.length > 0 ? `; the most similar file operations were ${nearest.join(', ')}` : '';
+    return `nemesis ${nemesis.name} waited in vain for at=${name}${hint}`;
   }
 
   /** Tells whether the rest of the node went on while the thread was held. */
@@ -128,12 +169,20 @@ export class Aim {
 }
 
 /** The names that the run's nemeses or its schedule wait for. */
-export function awaitedFunctions({ nemeses, options }: RunPlan): string[] {
+export function awaitedFunctions(plan: RunPlan): string[] {
+  return [...new Set(codeLocationsOf(plan).filter((name) => !isDrawn(name)))].sort();
+}
+
+export function awaitsFunctions(plan: RunPlan): boolean {
+  return codeLocationsOf(plan).length > 0;
+}
+
+function codeLocationsOf({ nemeses, options }: RunPlan): string[] {
   const names = [
     ...nemeses.map(({ at }) => at?.name),
     ...(options.schedule?.faults ?? []).map(({ at }) => at?.function),
   ];
-  return [...new Set(names.flatMap((name) => (name === undefined || isDrawn(name) ? [] : name)))].sort();
+  return names.flatMap((name) => (name === undefined || isFileOperation(name) ? [] : name));
 }
 
 function isDrawn(name: string | undefined): boolean {

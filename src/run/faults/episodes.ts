@@ -1,9 +1,11 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Audit } from '../audit/audit.js';
 import type { EpisodeLoad } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
 import { isOfAudit, type PlannedNemesis } from '../plan/plan-nemesis.js';
+import { FILE_WAIT_MS } from './aim.js';
 import { LONGEST_ROUND_MS } from './round-options.js';
 
 interface EpisodesContext {
@@ -118,6 +120,6 @@ export class Episodes {
 
 /** The time that all rounds of the nemesis need if each pause is as long as it can be. */
 function longestMsOf({ rounds = 1, intervalMs, durationMs, at }: PlannedNemesis): number {
-  const pauseMs = 1.5 * intervalMs + (at?.name === 'any' ? PLACE_MS : 0);
+  const pauseMs = 1.5 * intervalMs + (at?.name === 'any' ? PLACE_MS : isFileOperation(at?.name) ? FILE_WAIT_MS : 0);
   return Math.round(rounds * (pauseMs + (durationMs === 'any' ? LONGEST_ROUND_MS : durationMs)));
 }

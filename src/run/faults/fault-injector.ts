@@ -14,6 +14,7 @@ import {
   nodesOf,
   stallsThread,
 } from '../../core/ports/faults.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Entered, Entry } from '../../core/ports/functions.js';
 import { stageOf } from './change-stages.js';
 import type { ChangedMembers } from './changed-members.js';
@@ -72,6 +73,10 @@ export class FaultInjector {
   private readonly held = new Set<NodeId>();
   /** Removed nodes that run again, but are no full members yet. A nemesis takes such a node only at its cue. */
   private readonly joining = new Set<NodeId>();
+  /** By node that starts again after a crash: the id of that fault. Only a fault at a file operation may hit it. */
+  private readonly restarting = new Map<NodeId, number>();
+  /** By node: the id of the latest fault whose restart another fault has interrupted. That one releases the node. */
+  private readonly interrupted = new Map<NodeId, number>();
   private lastId = 0;
   private calmUs: Micros = 0;
   private jumpedUs: Micros = 0;
@@ -146,9 +151,19 @@ export class FaultInjector {
     return (this.held.has(node) || this.joining.has(node)) && kinds.includes('remove-member');
   }
 
+  /** Whether one of these faults can begin at a file operation of this node. */
+  mayInterrupt(node: NodeId, kinds: readonly FaultKind[]): boolean {
+    const isFree =
+      !this.isAway(node, kinds) || (this.restarting.has(node) && kinds.every((kind) => hasTrait(kind, 'kills')));
+    return isFree && kinds.every((kind) => this.faulty.allows(kind, node));
+  }
+
   /** Whether the fault would stop a node that another fault has stopped and not yet healed. */
-  isBlocked(fault: Fault): boolean {
-    return takenBy(fault).some((node) => this.isAway(node, [fault.kind], true) && !this.gone.has(node));
+  isBlocked(fault: Fault, at?: Entry): boolean {
+    const isOpen = (node: NodeId): boolean => node === at?.node && this.restartMetBy(fault, at) !== undefined;
+    return takenBy(fault).some(
+      (node) => !isOpen(node) && this.isAway(node, [fault.kind], true) && !this.gone.has(node),
+    );
   }
 
   /** Injects a fault that stays in force to the end of the run. */
@@ -185,6 +200,11 @@ export class FaultInjector {
       return { id: 0, nemesis, fault, injected: { probe: NO_NODE, undo: async () => NO_NODE } };
     }
     const id = ++this.lastId;
+    const restart = entered && this.restartMetBy(fault, entered);
+    if (restart) {
+      this.interrupted.set(entered.node, restart);
+      this.restarting.delete(entered.node);
+    }
     // Mark the nodes before the injection, so that no other nemesis chooses them while it is in progress.
     for (const node of takenBy(fault)) this.away.add(node);
     if (fault.kind === 'pause') this.context.pauses?.beforePause(fault.nodes);
@@ -215,6 +235,11 @@ export class FaultInjector {
     return active;
   }
 
+  /** The id of the fault whose restart this one would interrupt. */
+  private restartMetBy(fault: Fault, { node, function: place }: Entry): number | undefined {
+    return isFileOperation(place) && takenBy(fault).includes(node) ? this.restarting.get(node) : undefined;
+  }
+
   private keepHeld(nemesis: string, entered: Entered): ActiveFault {
     const { node, thread, release } = entered;
     const [id, timeUs, at] = [++this.lastId, this.context.clock.nowUs(), entryOf(entered)];
@@ -236,6 +261,7 @@ export class FaultInjector {
     if (pauses && fault.kind === 'pause' && !heldAt) await pauses.beforeResume(fault.nodes);
     if (stageOf(fault) && injected.probe.confirmed) await this.takeBack(takenBy(fault));
     const beganUs = clock.nowUs();
+    if (hasTrait(fault.kind, 'kills')) for (const node of takenBy(fault)) this.restarting.set(node, id);
     const probe = await this.probing(
       fault,
       injected.undo((node) => this.beginJoin(node)),
@@ -246,6 +272,8 @@ export class FaultInjector {
     this.calmUs = Math.max(this.calmUs, event.timeUs);
     if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));
     for (const node of heldAt ? [] : takenBy(fault)) {
+      if (this.restarting.get(node) === id) this.restarting.delete(node);
+      if (hasTrait(fault.kind, 'kills') && id <= (this.interrupted.get(node) ?? 0)) continue;
       // Another fault may have taken a node while it joined. That fault then releases it.
       const isReleased = fault.kind === 'remove-member' && this.joining.delete(node);
       if (leavesOutsiders(event)) this.gone.add(node);

@@ -7,15 +7,18 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Entered } from '../../core/ports/functions.js';
 import type { Election } from '../audit/successors.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import { type Aim, FILE_WAIT_MS } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
-import { drawEpisode, holdMsOf, type NemesisRounds } from './nemesis-rounds.js';
+import { drawEpisode, holdMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
 
 interface SequencesContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly random: Random;
+  readonly aim: Aim;
   /** The nodes that report that they lead, the one with the highest term first. */
   readonly leaders: () => readonly NodeId[];
   /** The one of these nodes that has reported since this time that it leads, in the highest term. */
@@ -136,7 +139,11 @@ export class FaultSequences {
     try {
       for (const [place, step] of sequence.entries()) {
         const previous = played.at(-1);
-        if (previous && step.after === 'heal') await this.untilHealed(played, mayKill ? victim : undefined);
+        const healed =
+          previous && step.after === 'heal' ? this.untilHealed([...played], mayKill ? victim : undefined) : undefined;
+        // The end of the sequence awaits the same heals, and throws their errors.
+        if (step.at) healed?.catch(() => {});
+        else if (healed) await healed;
         if (previous && step.after === 'election') {
           const successor = () => leaders().find((node) => node !== victim);
           await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
@@ -151,7 +158,9 @@ export class FaultSequences {
           victim = leader;
         }
         this.progress.begun++;
-        if (place > 0) await sleep(clock, usFromMs(step.intervalMs));
+        const entered = step.at && (await this.untilFileOperation(step, victim, healed && { healed, played }));
+        if (step.at && !entered) break;
+        if (place > 0 && !entered) await sleep(clock, usFromMs(step.intervalMs));
         const episode = await this.draw(step, victim, random.fork(String(place)));
         if (signal.aborted) return;
         if (episode === undefined) {
@@ -160,7 +169,7 @@ export class FaultSequences {
         }
         // The first step may choose another node, as a leadership transfer does. The rest of the sequence follows it.
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
-        const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`));
+        const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`), entered);
         if (step.after === 'leader') for (const each of played) each.handOver();
         played.push(begun);
         // The last leader gets its operations too.
@@ -178,6 +187,22 @@ export class FaultSequences {
         step.handOver();
       }
     }
+  }
+
+  /** @param after the steps whose heal comes first. The victim's start is part of that heal, so it need only have begun. */
+  private async untilFileOperation(
+    step: PlannedNemesis,
+    victim: NodeId,
+    after: { readonly healed: Promise<void>; readonly played: readonly Played[] } | undefined,
+  ): Promise<Entered | undefined> {
+    const { clock, aim, note } = this.context;
+    if (after) await this.until(() => after.played.every(({ waitsForEnd, isReleased }) => waitsForEnd || isReleased));
+    const entered = await aim.nextFile(step, {
+      end: Promise.resolve(after?.healed).then(() => sleep(clock, usFromMs(FILE_WAIT_MS))),
+      mayHit: (node) => node === victim && this.injector.mayInterrupt(node, step.kinds),
+    });
+    if (!entered && step.episode === undefined) note(aim.describeMiss(step));
+    return entered;
   }
 
   /** Waits for a leader among the nodes that are neither cut off nor away. Undefined if none comes. */
@@ -220,8 +245,9 @@ export class FaultSequences {
 
   private async draw(step: PlannedNemesis, victim: NodeId, random: Random): Promise<Episode | undefined> {
     const { nodes, leaderless } = this.context;
-    const { options, upgrade, needsOldNode } = step;
-    const available = () => nodes.filter((node) => !this.injector.isAway(node, step.kinds));
+    const { at, upgrade, needsOldNode } = step;
+    const options = optionsOf(step);
+    const available = () => nodes.filter((node) => (at && node === victim) || !this.injector.isAway(node, step.kinds));
     const aim = { victim, cued: victim, leader: () => victim };
     const context = {
       options,
@@ -252,6 +278,7 @@ export class FaultSequences {
     victim: NodeId,
     previous: Played | undefined,
     pace: Random,
+    entered: Entered | undefined,
   ): Promise<Played> {
     const { electionsMs, probing } = this.context;
     const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);
@@ -278,7 +305,7 @@ export class FaultSequences {
         await this.injector.hold(holdUs);
         played.isReleased = true;
       };
-      played.healed = this.rounds.playRound(step, episode, holdUs, hold);
+      played.healed = this.rounds.playRound(step, episode, holdUs, hold, entered);
       played.healed.catch(failed);
     });
   }

@@ -6,6 +6,7 @@ import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, stallsThread } from '../../core/ports/faults.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Entered } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
@@ -111,8 +112,7 @@ export class NemesisRounds {
   ): Promise<() => Episode | undefined> {
     const { clock, random, nodes, cues, aim, leader, leaderless, note, signal, beforeFault, meetings } = this.context;
     const { nemesis, at, upgrade, needsOldNode, intervalMs } = planned;
-    // A fault that waits for a function hits the node that has entered it.
-    const options = at && planned.options.target === 'any' ? { ...planned.options, target: 'one' } : planned.options;
+    const options = optionsOf(planned);
     const { cue, order, rounds = Number.POSITIVE_INFINITY } = planned;
     const isOfEpisode = planned.episode !== undefined;
     const own = random.fork(`${nemesis.name} ${index}${isOfEpisode ? ` of episode ${planned.episode}` : ''}`);
@@ -122,12 +122,20 @@ export class NemesisRounds {
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs() - clock.nowUs()));
     const takesNodes = planned.kinds.some((kind) => hasTrait(kind, 'takes-away'));
     let cued: Cued | undefined;
+    const isAtFile = isFileOperation(at?.name);
+    const mayHit = (node: NodeId): boolean =>
+      this.injector.mayInterrupt(node, planned.kinds) && (options.target !== 'leader' || node === leader());
     const context = (round: number, isLast: boolean): NemesisContext<Record<string, unknown>> => ({
       options,
       random: own,
       nodes,
       round,
-      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds, takesNodes && cue === 'join')),
+      available: () =>
+        nodes.filter(
+          (node) =>
+            (isAtFile && node === cued?.node && mayHit(node)) ||
+            !this.injector.isAway(node, planned.kinds, takesNodes && cue === 'join'),
+        ),
       leader,
       leaderless,
       isLast,
@@ -158,8 +166,10 @@ export class NemesisRounds {
       if (played > 0 && aim.isBlind(planned)) break;
       let entered: Entered | undefined;
       if (at && !aim.isBlind(planned)) {
-        entered = await aim.next(planned, pace, untilUs());
-        if (!entered && played === 0 && !isOfEpisode) note(`nemesis ${nemesis.name} waited in vain for at=${at.name}`);
+        entered = await (isAtFile
+          ? aim.nextFile(planned, { mayHit, end: sleep(clock, untilUs() - clock.nowUs()) })
+          : aim.next(planned, pace, untilUs()));
+        if (!entered && played === 0 && !isOfEpisode) note(aim.describeMiss(planned));
         if (signal.aborted) entered?.release();
         if (!entered || signal.aborted) break;
         cued = entered;
@@ -329,6 +339,11 @@ export function drawEpisode(
     if (!episode || isSupported(planned, episode)) return episode;
   }
   return undefined;
+}
+
+/** A fault that waits for a function or a file operation hits the node that has come to it. */
+export function optionsOf({ at, options }: PlannedNemesis): PlannedNemesis['options'] {
+  return at && options.target === 'any' ? { ...options, target: 'one' } : options;
 }
 
 export function holdMsOf({ durationMs }: PlannedNemesis, episode: Episode, pace: Random): number {

@@ -5,11 +5,13 @@ import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { AimedLosses } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
-import type { Functions } from '../../core/ports/functions.js';
+import { parseFileOperation } from '../../core/ports/file-operations.js';
+import type { Entered, Functions } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { aimedAt } from '../load/aimed.js';
 import { named, namedIfAny } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
+import type { FileOperations } from './file-operations.js';
 import { Roles } from './roles.js';
 import type { ScheduleWatch } from './schedule-watch.js';
 
@@ -21,6 +23,7 @@ interface ScheduleContext {
   readonly injector: FaultInjector;
   readonly signal: AbortSignal;
   readonly functions: Functions | undefined;
+  readonly files: FileOperations;
   /** Whether the schedule is of another build. A function that this one lacks is then no error, and is never entered. */
   readonly isOtherProgram?: boolean;
   /** The time from which the schedule counts. Default: now. */
@@ -36,7 +39,7 @@ interface ScheduleContext {
 
 /** Injects and heals the faults at their times. */
 export async function playFaults(faults: readonly ScheduledFault[], context: ScheduleContext): Promise<void> {
-  const { clock, injector, signal, functions, endUs, watch, startUs = clock.nowUs() } = context;
+  const { clock, injector, signal, watch, startUs = clock.nowUs() } = context;
   const roles = context.roles ?? new Roles();
   const leftUntil = (timeUs: Micros) => Math.max(0, startUs + timeUs - clock.nowUs());
   await Promise.all(
@@ -47,23 +50,14 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
       // The node that enters the function must be the one that the fault hits, so its role is settled first.
       const isCast = at !== undefined && context.roles !== undefined;
       if (isCast) roles.align(leader, context.leader());
-      const entered =
-        at &&
-        (await functions?.next({
-          ...at,
-          node: isCast ? roles.playerOf(at.node) : at.node,
-          functions: context.isOtherProgram
-            ? namedIfAny(at.function, functions)
-            : named(at.function, functions, 'the schedule'),
-          untilUs: endUs,
-        }));
+      const entered = at && (await entryAt({ ...at, node: isCast ? roles.playerOf(at.node) : at.node }, context));
       if (at && !entered) return;
       const lateUs = entered ? clock.nowUs() - startUs - fromUs : 0;
       const fault = roles.cast(scheduled, isCast ? undefined : leader, context.leader());
       // Wait until earlier faults have released this fault's nodes: healing them may take longer than when the schedule
       // was recorded.
       const isHold = entered !== undefined && stallsThread(fault);
-      while (!isHold && injector.isBlocked(fault) && !signal.aborted) await sleep(clock, RETRY_US);
+      while (!isHold && injector.isBlocked(fault, entered) && !signal.aborted) await sleep(clock, RETRY_US);
       if (signal.aborted) return entered?.release();
       watch?.strike(entry, fault, clock.nowUs());
       const losses = lossesOf(entry, fault);
@@ -73,6 +67,21 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
       if (!signal.aborted) await injector.heal(active);
     }),
   );
+}
+
+function entryAt(
+  at: NonNullable<ScheduledFault['at']>,
+  { clock, files, functions, endUs, isOtherProgram }: ScheduleContext,
+): Promise<Entered | undefined> | undefined {
+  if (parseFileOperation(at.function)) {
+    const end = sleep(clock, Math.max(0, endUs - clock.nowUs()));
+    return files.named(at.function, at.entry ?? 1, { clock, end, mayHit: (node) => node === at.node });
+  }
+  return functions?.next({
+    ...at,
+    functions: isOtherProgram ? namedIfAny(at.function, functions) : named(at.function, functions, 'the schedule'),
+    untilUs: endUs,
+  });
 }
 
 /** @param cast the fault with the nodes that it hits in this run */

@@ -83,6 +83,7 @@ function addNemeses(
     {
       ...context,
       random: random.fork('sequences'),
+      aim: partners.aim,
       recoveryMs: plan.options.recoveryMs,
       startTimeoutMs: plan.options.startTimeoutMs,
       awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',

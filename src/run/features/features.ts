@@ -15,6 +15,7 @@ import { addEpisodeLoad } from './episode-load.js';
 import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
+import { addFileOperations } from './file-operations.js';
 import { addHolds } from './holds.js';
 import { addElectionWatch, addStatusProbes, replicasOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
@@ -37,6 +38,7 @@ export function addObservers(run: RunContext): Observers {
   const sdk = addAssertions(run);
   addExplanations(run);
   addNodeCues(run);
+  addFileOperations(run);
   const contacts = addTraitors(run);
   addClientProgram(run);
   addCallersRunObservers(run);

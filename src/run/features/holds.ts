@@ -1,5 +1,5 @@
 import type { Audit } from '../audit/audit.js';
-import { Aim } from '../faults/aim.js';
+import { Aim, awaitsFunctions } from '../faults/aim.js';
 import type { Clients } from '../load/clients.js';
 import { ConflictingOperations } from '../load/conflicting-operations.js';
 import type { FaultLoad } from '../load/fault-load.js';
@@ -23,7 +23,7 @@ export function addHolds(
   const load = faultLoad ?? (drawsSites ? newFaultLoad(testbed, clients) : undefined);
   const absent = () => audit?.quorums.absent ?? [];
   const aim = new Aim({ ...testbed.faultContext, load, absent });
-  if (!plan.nemeses.some(({ at }) => at)) return { aim };
+  if (plan.options.schedule || !awaitsFunctions(plan)) return { aim };
   const conflicts = new ConflictingOperations({
     ...testbed.faultContext,
     workload,

@@ -2,6 +2,7 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { DigestEvent } from '../../core/history/events.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import { Replicas } from '../load/replicas.js';
 import type { Testbed } from '../testbed.js';
 
@@ -39,7 +40,7 @@ export function addElectionWatch({ run, cluster, poller, injector }: Testbed): v
   run.hooks.add({
     onStatus: hurry,
     onFault: ({ phase, timeUs, at }) => {
-      if (phase === 'inject' && !at) sinceUs = timeUs;
+      if (phase === 'inject' && (!at || isFileOperation(at.function))) sinceUs = timeUs;
       hurry();
     },
   });

@@ -8,12 +8,14 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { FAULT_KINDS, hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
+import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from '../faults/change-stages.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { cannotDamageFiles } from '../faults/file-damage.js';
 import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
+import { NO_FILES, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import {
   byDefault,
@@ -39,7 +41,7 @@ export interface PlannedNemesis {
   readonly cue?: Cue | undefined;
   /** With the cue `rare`: the only order of messages that counts. */
   readonly order?: string | undefined;
-  /** The function whose entry each round waits for, or `any` or `rare`. */
+  /** The function whose entry each round waits for, or the file operation, or `any`, `rare` or `any-file`. */
   readonly at?: { readonly name: string; readonly entry: number | undefined } | undefined;
   /**
    * For a step in a sequence. `after`: the event that starts its single round. `until`: the event from which the
@@ -122,7 +124,7 @@ export function planNemesis(
   requireCue(nemesis, timing, place);
   const upgrade = planUpgrade(nemesis, options, place);
   requireStep(nemesis, options, timing);
-  const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place.traits.virtualTime);
+  const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place);
   const mayBeFirst = (episode ?? 1) === 1 && !(cue ?? after ?? at);
   const beginsAtOnce = (mayBeFirst && nemesis.beginsAtOnce?.(options, abilities)) || undefined;
   return {
@@ -230,11 +232,7 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
 function requireCue({ name }: Nemesis, { cue, order }: Timing, { run, traits, system }: UpgradedRun): void {
   const cannot = `nemesis ${name} cannot wait for cue=${cue}`;
   if (cue && (DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits))
-    throw new AssayError(
-      'unsupported',
-      `${cannot}: Assay sees disk operations only for programs in the simulator`,
-      'Try cue=ack.',
-    );
+    throw new AssayError('unsupported', `${cannot}: ${NO_FILES}`, 'Try cue=ack.');
   if (cue && cue !== 'ack' && !traits.seesMessages) {
     const message = `${cannot}: backend ${run.backend} does not read the nodes' messages`;
     throw new AssayError('unsupported', message, 'Try cue=ack, or --backend sim.');
@@ -243,28 +241,36 @@ function requireCue({ name }: Nemesis, { cue, order }: Timing, { run, traits, sy
     throw new AssayError('bad-option', `option "order" of nemesis ${name} needs the option "cue"`, 'Add cue=rare.');
 }
 
-function atOf(nemesis: Nemesis, timing: Timing, abilities: Abilities, virtualTime: boolean): PlannedNemesis['at'] {
+function atOf(
+  nemesis: Nemesis,
+  timing: Timing,
+  abilities: Abilities,
+  { system, traits }: UpgradedRun,
+): PlannedNemesis['at'] {
   const { at: name, entry } = timing;
   const owner = `nemesis ${nemesis.name}`;
-  if (entry !== undefined && (name === undefined || name === 'any'))
+  if (entry !== undefined && (name === undefined || name === 'any' || isAnyFile(name)))
     throw new AssayError(
       'bad-option',
       `option "entry" of ${owner} needs a function whose calls it can count`,
       'Add at=NAME.',
     );
   if (name === undefined) return undefined;
-  const other = (['cue', 'after'] as const).find((each) => timing[each] !== undefined);
+  const mayBeStep = isFileOperation(name) && timing.after !== 'episode' && timing.after !== 'quorum';
+  const other = timing.cue ? 'cue' : timing.after && !mayBeStep && 'after';
   if (other)
     throw new AssayError(
       'bad-option',
       `${owner} cannot wait for both "at" and "${other}"`,
       'Leave out one of the two options.',
     );
-  if (hasThreads(abilities)) return { name, entry };
+  if (isFileOperation(name))
+    requireFileOperation(name, owner, { hasGuests: areGuests(system, traits), isHold: nemesis.needsThreads === true });
+  if (isFileOperation(name) || hasThreads(abilities)) return { name, entry };
   throw new AssayError(
     'unsupported',
     `${owner} cannot wait for at=${name}: ${NO_FUNCTIONS}`,
-    virtualTime ? 'Try cue=ack.' : 'Try cue=ack. For a Linux program, try --backend sim.',
+    traits.virtualTime ? 'Try cue=ack.' : 'Try cue=ack. For a Linux program, try --backend sim.',
   );
 }
 

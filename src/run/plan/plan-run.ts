@@ -76,7 +76,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
   const tried = await backend.abilities(system, kinds, systemOptions);
   const companions = Object.keys(companionsOf(system, systemOptions));
-  requirePlayable({ ...options, ...names }, tried, traits.virtualTime, companions);
+  requirePlayable({ ...options, ...names }, tried, traits.virtualTime, companions, areGuests(system, traits));
   for (const fault of scheduledFaults(options)) requireStage(system, stageOf(fault), 'the schedule');
   const planned = planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);

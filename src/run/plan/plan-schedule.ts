@@ -2,12 +2,14 @@ import type { Abilities } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { breaksEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { COPIES } from '../../core/ports/traitors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import { requireFitForCompanions } from '../faults/companion-faults.js';
 import { cannotDamageFiles, damagesFiles } from '../faults/file-damage.js';
+import { requireFileOperation } from './plan-file-operation.js';
 import { isHolding, type PlannedNemesis } from './plan-nemesis.js';
 import { hasOnlyCopies, hasThreads, NO_FUNCTIONS, NO_THREADS } from './unsupported-faults.js';
 
@@ -40,6 +42,7 @@ export function requirePlayable(
   abilities: Abilities,
   isSimulated = false,
   companions: readonly MachineId[] = [],
+  hasGuests = false,
 ): void {
   const { schedule, backend, nemeses } = options;
   if (schedule === undefined) return;
@@ -67,7 +70,9 @@ export function requirePlayable(
       throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${NO_THREADS}`, 'Remove it.');
     }
     if (fault.kind === 'byzantine') requireBehaviour(fault.behaviour, abilities, which);
-    if (at && !hasThreads(abilities)) {
+    if (at && parseFileOperation(at.function))
+      requireFileOperation(at.function, which, { hasGuests, isHold: stallsThread(fault) });
+    else if (at && !hasThreads(abilities)) {
       const message = `${which} cannot wait for ${at.function}: ${NO_FUNCTIONS}`;
       throw new AssayError('unsupported', message, 'Remove its "at".');
     }

@@ -7,6 +7,7 @@ import { NEWER_DEFAULTS } from '../plan/newer-defaults.js';
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
 export function replayCommand(options: RunOptions): string {
   const off = NEWER_DEFAULTS.filter((name) => options[name] === false).map(flagName);
+  const tried = Object.entries(options.triedFiles ?? {}).map(([name, crashes]) => `${name}=${crashes}`);
   return commandLine('run', options, [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
@@ -19,6 +20,7 @@ export function replayCommand(options: RunOptions): string {
     ...(options.restartsCrashed ? [['restart-crashed'] satisfies Flag] : []),
     ...(options.mostFaulty === undefined ? [] : [['most-faulty', String(options.mostFaulty)] satisfies Flag]),
     ...(options.holdsThreads ? [['holds-threads'] satisfies Flag] : []),
+    ...(tried.length > 0 ? [['tried-files', tried.join()] satisfies Flag] : []),
     ['concurrency', String(options.concurrency)],
     ...(options.nodeClients ? [['node-clients', String(options.nodeClients)] satisfies Flag] : []),
     ['rate', String(options.rate)],

@@ -14,6 +14,8 @@ const SILENCE_MS = 100;
 export interface NodeFaults {
   /** Number of faults that keep the node down. */
   down: number;
+  /** Number of faults that have taken it down so far. */
+  takedowns: number;
   /** Number of faults that pause it. */
   paused: number;
   /** Number of faults that keep its process from reading its disk. */
@@ -51,7 +53,17 @@ export class Machines {
         id,
         {
           node,
-          faults: { down: 0, paused: 0, spoilt: 0, restart: false, applyMs: 0, clockRates: [], options: [], plans: [] },
+          faults: {
+            down: 0,
+            takedowns: 0,
+            paused: 0,
+            spoilt: 0,
+            restart: false,
+            applyMs: 0,
+            clockRates: [],
+            options: [],
+            plans: [],
+          },
         },
       ]),
     );

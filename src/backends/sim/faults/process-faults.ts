@@ -37,6 +37,7 @@ function takeDown(machines: Machines, ids: readonly NodeId[], kill: (node: SimNo
   const remarks = new Map<NodeId, string>();
   for (const { node, faults } of machines.of(ids)) {
     faults.down++;
+    faults.takedowns++;
     remarks.set(node.id, kill(node));
   }
   return {
@@ -107,18 +108,23 @@ export function probeServing(machines: Machines, ids: readonly NodeId[]): Promis
 export async function servesAgain(machines: Machines, { node, faults }: Machine): Promise<ProbeResult> {
   const { clock } = machines;
   const startUs = clock.nowUs();
+  const { takedowns } = faults;
   for (;;) {
     const reply = await machines.askStatus(node);
     const elapsedUs = clock.nowUs() - startUs;
     if (reply.kind === 'answered' && reply.status === 200) {
       return { confirmed: true, detail: `answered after ${formatDuration(elapsedUs)}` };
     }
-    if (faults.down > 0) return { confirmed: reply.kind === 'refused', detail: 'another fault keeps it down' };
+    // A fault that has hit the node during this start will probe the next one.
+    const isHitAgain = faults.takedowns > takedowns;
+    if (faults.down > 0)
+      return { confirmed: isHitAgain || reply.kind === 'refused', detail: 'another fault keeps it down' };
     if (faults.paused > 0) return { confirmed: true, detail: 'still paused by another fault' };
     if (faults.spoilt > 0 || node.disk.faults.full > 0 || node.disk.failingCall?.hasStoppedNode) {
       return { confirmed: true, detail: `${describeReply(reply)}: another fault spoils its disk` };
     }
     if (elapsedUs > (node.alive ? node.servesWithinUs : ASK_DEAD_US)) {
+      if (isHitAgain) return { confirmed: true, detail: 'another fault has ended its start' };
       return { confirmed: false, detail: `${describeReply(reply)} for ${formatDuration(elapsedUs)}` };
     }
     await sleep(clock, ASK_AGAIN_US);

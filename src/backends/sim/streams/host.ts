@@ -24,6 +24,8 @@ export class Host {
   mailbox: ((datagram: Datagram, from: Host) => boolean) | undefined;
   /** The connections of its process. */
   sockets: ReadonlySet<Socket> = new Set();
+  /** Whether its process has sent anything to a peer or a client. */
+  hasSent = false;
   hasPower = true;
   /** The number of its power failures. */
   outages = 0;

@@ -197,7 +197,7 @@ export class Tcp {
     const { world, stalls } = this;
     // Drawn in any case, so that a seed keeps the delays that follow.
     const patienceUs = this.random.pick(PATIENCES_US);
-    const { outages } = host;
+    const { outages, sockets } = host;
     const link = this.network.link(host.name, other.name);
     return new Socket({
       world,
@@ -214,6 +214,8 @@ export class Tcp {
           { from: host.machine, to: other.machine, link },
           { kind: 'segment', ports: { from: near.port, to: far.port }, connection, isOpener, segment, received },
         );
+        // The sockets of a dead process may still send.
+        if (bytes && other !== host && host.sockets === sockets) host.hasSent = true;
         if (bytes) this.overhear(host, other, bytes);
         this.carry(link, delayUs, tapped(arrive, other, onArrival), bytes);
       },

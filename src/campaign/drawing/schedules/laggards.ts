@@ -20,10 +20,10 @@ const UNTIL_SERVED = { after: 'calm', until: 'served' } as const;
 
 const BEHIND = { lastsMs: [400, 1500], pausesMs: [100, 600], outrunsLog: true, mayStick: true } as const;
 
-const CUT_OFF = partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND);
+export const CUT_OFF = partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND);
 
 /** After a cut, TCP may still deliver the missing entries. After a kill, it cannot. */
-const KILLED = kill({ target: 'one', ...UNTIL_SERVED }, BEHIND);
+export const KILLED = kill({ target: 'one', ...UNTIL_SERVED }, BEHIND);
 
 /** So long that the node campaigns, and returns with a higher term. */
 const LONG_CUT_OFF: DirectedNemesis = { ...CUT_OFF, lastsMs: [2500, 4000] };

@@ -4,6 +4,7 @@ import { World } from '../../../../src/backends/sim/world.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { Functions } from '../../../../src/core/ports/functions.js';
 import { Aim } from '../../../../src/run/faults/aim.js';
+import { FileOperations } from '../../../../src/run/faults/file-operations.js';
 import type { PlannedNemesis } from '../../../../src/run/plan/plan-nemesis.js';
 
 it('about half of the waits for a rare place are for those that have run, however few these are', async () => {
@@ -14,6 +15,7 @@ it('about half of the waits for a rare place are for those that have run, howeve
     next: async (wanted) => void awaited.push(wanted.functions),
   };
   const aim = new Aim({
+    files: new FileOperations(),
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],
     functions: functions as Functions,

@@ -1,0 +1,86 @@
+import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import { AT_START, countedAs, namesOperation, withoutNumbers } from '../../core/ports/file-operations.js';
+import type { Entered, Entry } from '../../core/ports/functions.js';
+import type { FileOperationCounts } from '../../results/store/file-operations.js';
+
+/** Java makes these files for its own tools. */
+const OF_RUNTIME = /^\/tmp\/hsperfdata_/;
+
+/** A program that names its files after its data has endless operations. Those beyond this number are ignored. */
+const MOST_OPERATIONS = 400;
+
+export interface FileWait {
+  readonly clock: Clock;
+  /** Resolves when the wait is given up. */
+  readonly end: Promise<unknown>;
+  /** Whether the fault could begin at this node now. */
+  readonly mayHit: (node: NodeId) => boolean;
+}
+
+/** Returns the entry at which the fault begins, or nothing to wait on. */
+type Choice = (node: NodeId, operation: string, timeUs: Micros) => Pick<Entry, 'entry' | 'sinceUs'> | undefined;
+
+/** Names and counts the file operations of a run's nodes, and lets faults wait for them. */
+export class FileOperations {
+  readonly counts: FileOperationCounts = {};
+  private readonly known: Set<string>;
+  private readonly names = new Map<string, string>();
+  /** Each returns whether it has taken the operation. */
+  private readonly waiters = new Set<(...made: Parameters<Choice>) => boolean>();
+
+  /** @param tried see the run's option `triedFiles` */
+  constructor(readonly tried: Readonly<Record<string, number>> = {}) {
+    this.known = new Set(Object.keys(tried));
+  }
+
+  stepped(timeUs: Micros, node: NodeId, step: string, path: string, isStarting: boolean): void {
+    if (step === 'write' || !path.startsWith('/') || OF_RUNTIME.test(path)) return;
+    const when = isStarting ? AT_START : '';
+    const name = getOrAdd(this.names, step + when + path, () =>
+      countedAs(`${step}:${withoutNumbers(path)}${when}`, [...this.known]),
+    );
+    if (this.known.size >= MOST_OPERATIONS && !this.known.has(name)) return;
+    this.known.add(name);
+    this.counts[name] ??= { seen: 0, crashes: 0 };
+    this.counts[name].seen++;
+    for (const takes of this.waiters) if (takes(node, name, timeUs)) return;
+  }
+
+  crashedAt(operation: string): void {
+    const counts = this.counts[operation];
+    if (counts) counts.crashes++;
+  }
+
+  /** Waits until a node has made an operation with this name for the `entry`th time. */
+  named(given: string, entry: number, wait: FileWait): Promise<Entered | undefined> {
+    const sinceUs = wait.clock.nowUs();
+    const entries = new Map<string, number>();
+    return this.next(wait, (node, operation) => {
+      if (!namesOperation(given, operation)) return undefined;
+      const own = (entries.get(node + operation) ?? 0) + 1;
+      entries.set(node + operation, own);
+      return own >= entry && wait.mayHit(node) ? { entry: own, sinceUs } : undefined;
+    });
+  }
+
+  /** Resolves right after the chosen operation, before the node's next change of a file. */
+  next({ clock, end }: FileWait, choose: Choice): Promise<Entered | undefined> {
+    const beganUs = clock.nowUs();
+    return new Promise((resolve) => {
+      const waiter = (node: NodeId, operation: string, timeUs: Micros): boolean => {
+        // In a replay, the events of the first microsecond may come in another order.
+        const chosen = timeUs > beganUs && choose(node, operation, timeUs);
+        if (!chosen) return false;
+        this.waiters.delete(waiter);
+        clock.setTimer(1, () => resolve({ node, function: operation, ...chosen, thread: 0, release: () => {} }));
+        return true;
+      };
+      const giveUp = (): void => void (this.waiters.delete(waiter) && resolve(undefined));
+      this.waiters.add(waiter);
+      end.then(giveUp, giveUp);
+    });
+  }
+}

@@ -1,0 +1,72 @@
+import { getOrAdd } from '../../core/kernel/maps.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { AT_START } from '../../core/ports/file-operations.js';
+import type { Entered } from '../../core/ports/functions.js';
+import type { FileOperations, FileWait } from './file-operations.js';
+
+/** An operation is routine if the nodes have made it so many `times`, and this `share` as often as their most frequent one. */
+const ROUTINE = { times: 10, share: 0.25 } as const;
+
+interface Wish {
+  readonly isWanted: (operation: string) => boolean;
+  /** Waits in the same situation can expect the same operations. */
+  readonly situation: string;
+  /** After this time, any wanted operation will do. */
+  readonly patienceUs: Micros;
+}
+
+/**
+ * Chooses the file operation that has had the fewest faults. Nobody knows which operations are still to come, so it takes
+ * one at once if none that it expects was tried less. The further ahead an operation is, the later in the wait it is taken.
+ */
+export class LeastTried {
+  private readonly tries: Map<string, number>;
+  /** By situation: the operations that were awaited in vain, and have not come since. */
+  private readonly absent = new Map<string, Set<string>>();
+
+  constructor(private readonly files: FileOperations) {
+    this.tries = new Map(Object.entries(files.tried));
+  }
+
+  async next(wait: FileWait, { isWanted, situation, patienceUs }: Wish): Promise<Entered | undefined> {
+    const beganUs = wait.clock.nowUs();
+    const absent = getOrAdd(this.absent, situation, () => new Set());
+    const come = new Set<string>();
+    const latestUs = new Map<string, Micros>();
+    let lead = 0;
+    const entered = await this.files.next(wait, (node, operation, timeUs) => {
+      const beforeUs = latestUs.get(node + operation) ?? beganUs;
+      latestUs.set(node + operation, timeUs);
+      if (!isWanted(operation) || !wait.mayHit(node) || beforeUs === timeUs) return undefined;
+      come.add(operation);
+      absent.delete(operation);
+      lead = this.leadOf(
+        operation,
+        this.known.filter((each) => !absent.has(each) && isWanted(each)),
+      );
+      if (timeUs - beganUs < (patienceUs * lead) / (lead + 1)) return undefined;
+      this.tries.set(operation, this.triesOf(operation) + 1);
+      // A schedule waits only from the one before, so that it needs no earlier load.
+      return { entry: 1, sinceUs: beforeUs === beganUs ? beganUs : Math.floor((beforeUs + timeUs) / 2) };
+    });
+    if (lead > 0) for (const each of this.known) if (!come.has(each)) absent.add(each);
+    return entered;
+  }
+
+  private get known(): string[] {
+    return Object.keys({ ...this.files.tried, ...this.files.counts });
+  }
+
+  private triesOf(operation: string): number {
+    return this.tries.get(operation) ?? 0;
+  }
+
+  /** How many tries it is ahead. A routine operation counts one more, because it would always come before the rare ones. */
+  private leadOf(operation: string, expected: readonly string[]): number {
+    const { counts } = this.files;
+    const most = Math.max(...Object.values(counts).map(({ seen }) => seen));
+    const isRoutine =
+      !operation.endsWith(AT_START) && (counts[operation]?.seen ?? 0) >= Math.max(ROUTINE.times, ROUTINE.share * most);
+    return this.triesOf(operation) - Math.min(...expected.map((each) => this.triesOf(each))) + Number(isRoutine);
+  }
+}

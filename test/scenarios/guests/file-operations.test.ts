@@ -1,0 +1,132 @@
+import { runOptions } from 'assay';
+import { defineSystem, httpClient, outcomes } from 'assay/plugin';
+import { expect, it } from 'vitest';
+import { CRASH_POINTS } from '../../../src/campaign/drawing/schedules/crash-points.js';
+import { drawNemesis } from '../../../src/campaign/drawing/schedules/notation.js';
+import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import { isFileOperation, withoutNumbers } from '../../../src/core/ports/file-operations.js';
+import { neverTried, sumOfFileOperations, triedFilesOf } from '../../../src/results/store/file-operations.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
+import { performTrial } from '../../../src/run/trial.js';
+import { inTurn } from '../../support/turns.js';
+
+const all = await loadCatalogue(undefined);
+
+function serverWith(bug: string): System {
+  return defineSystem({
+    name: bug,
+    offers: ['read', 'write'],
+    node: { program: 'test/guests/javascript/compacting-server.cjs', command: `server ${bug}`, clientPort: 8080 },
+    client: (context) =>
+      httpClient(context, {
+        request: ({ f, key, value }) => ({ method: 'GET', path: `/${f}/${key}/${value}` }),
+        outcome: (_, body, { f }) => (f === 'read' ? outcomes.ok(JSON.parse(String(body))) : outcomes.ok()),
+      }),
+  }) as System;
+}
+
+const servers = ['correct', 'bad-recovery', 'unsynced-rename', 'unsynced-log', 'never-compacts'].map(
+  (bug) => [bug, serverWith(bug)] as const,
+);
+const catalogue = { ...all, systems: new Map([...all.systems, ...servers]) };
+const environment = { catalogue, signal: new AbortController().signal, hashed: true };
+const QUICK = 'duration=10ms,interval=300ms';
+
+function optionsOf(system: string, nemesis: string, more: Partial<RunOptions> = {}): RunOptions {
+  const nemeses = parsePluginSpecs('nemesis', nemesis);
+  return {
+    ...runOptions({ system, backend: 'sim', nodes: 1, seed: 1, rate: 60, timeLimitMs: 2000, nemeses }),
+    ...more,
+  };
+}
+
+const play = (...given: Parameters<typeof optionsOf>) => performTrial(optionsOf(...given), environment);
+
+it.each([
+  ['wal/000000000000000a-00000000000000ff.wal', 'wal/#-#.wal'],
+  ['version-2/currentEpoch.tmp', 'version-#/currentEpoch.tmp'],
+  ['snap/db', 'snap/db'],
+  ['segment17/index3', 'segment#/index#'],
+  ['S-R3F-yrzKKRBu/.tmpAbCdEf', 'S-#-#/.tmp#'],
+  ['tmpab_cdefg', 'tmp#'],
+  ['123e4567-abcd-12d3-a456-426614174000/abcdefab', '#/#'],
+])('the file %s counts as %s', (path, name) => {
+  expect(withoutNumbers(path)).toBe(name);
+});
+
+it('random names that look like words count as one operation', () => {
+  const runs = ['qwer', 'asdf', 'yxcv', 'tzui', 'ghjk', 'vbnm'].map((name) => ({
+    [`create:/data/${name}.part`]: { seen: 1, crashes: 1 },
+  }));
+  expect(runs.reduce((sum, run) => sumOfFileOperations([sum, run]) ?? {})).toEqual({
+    'create:/data/????.part': { seen: 6, crashes: 6 },
+  });
+});
+
+it('no function is taken for a file operation', () => {
+  expect(['sync::Mutex::lock', 'rename', 'file', 'any'].filter(isFileOperation)).toEqual([]);
+});
+
+it.each([
+  ['raft', 'kill:at=any-file', /only for programs in the simulator/],
+  ['correct', 'kill:at=delete:log', /no file operation/],
+  ['correct', 'kill:at=sync:', /no file operation/],
+  ['correct', 'kill:at=any-file,cue=ack', /both "at" and "cue"/],
+])('%s refuses %s', async (system, nemesis, message) => {
+  await expect(planRun(optionsOf(system, nemesis), catalogue)).rejects.toThrow(message);
+});
+
+inTurn(it)(
+  'the scenarios crash a correct server at each operation, also during its start, and a schedule repeats that',
+  async () => {
+    const possible = CRASH_POINTS.filter((steps) => steps.every(({ name }) => name !== 'partition'));
+    const random = new Random(1);
+    const nemeses = possible.flatMap((steps, place) =>
+      steps.map((step) => {
+        const {
+          name,
+          options: { until: _, ...options },
+        } = drawNemesis(step, random, { tempo: 1 });
+        return { name, options: { ...options, episode: String(place + 1) } };
+      }),
+    );
+    const recorder = new ScheduleRecorder();
+    const record = await performTrial(optionsOf('correct', 'none', { nemeses }), {
+      ...environment,
+      onEvent: recorder.observe,
+    });
+    expect(record.verdict, record.narrative.join()).toBe('valid');
+    expect(Object.keys(record.fileOperations ?? {})).toHaveLength(12);
+    expect(neverTried(record.fileOperations)).toEqual([]);
+    const repeated = await performTrial(
+      recorder.scheduled(record.options, { rule: 'none', checker: 'none' }),
+      environment,
+    );
+    expect(triedFilesOf(repeated.fileOperations)).toEqual(triedFilesOf(record.fileOperations));
+  },
+);
+
+it('a run crashes first at the operation that earlier runs have tried least', async () => {
+  const seen = Object.keys((await play('correct', 'none')).fileOperations ?? {});
+  const triedFiles = { ...Object.fromEntries(seen.map((name) => [name, 1])), 'rename:/assay/data/snapshot': 0 };
+  const { fileOperations, replay } = await play('correct', `kill:at=any-file,rounds=1,${QUICK}`, { triedFiles });
+  expect(fileOperations?.['rename:/assay/data/snapshot']?.crashes).toBe(1);
+  expect(replay).toMatch(/--tried-files \S*rename:\/assay\/data\/snapshot=0/);
+});
+
+it('a crash at a named operation of the recovery shows a bug there, and its story says where', async () => {
+  const restart = `kill:after=calm,${QUICK}`;
+  expect(firstFailureOf(await play('bad-recovery', restart))).toBeUndefined();
+  const recorder = new ScheduleRecorder();
+  const options = optionsOf('bad-recovery', `${restart},kill:after=heal,at=truncate:log@start,${QUICK}`);
+  const record = await performTrial(options, { ...environment, onEvent: recorder.observe });
+  const failure = firstFailureOf(record) ?? expect.unreachable();
+  const { story } = await performTrial(recorder.scheduled(record.options, failure), environment);
+  expect(story?.join('\n')).toContain('n1 is killed, right after it truncates `log` during its start');
+});
