@@ -185,6 +185,11 @@ def generation():
     print(len(mmap.mmap(os.open("/dev/sysgenid", os.O_RDONLY), 4, prot=mmap.PROT_READ).read()))
 
 
+def ring():
+    """Calls io_uring_setup, which has the same number on x64 and arm64."""
+    print(libc.syscall(425, 8, ctypes.create_string_buffer(120)), errno.errorcode[ctypes.get_errno()])
+
+
 def figures():
     """Prints whether the ways to learn one figure agree."""
     time.sleep(5)

@@ -145,6 +145,10 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     expect(await once('generation')).toEqual(['4']);
   });
 
+  it('refuses io_uring as a kernel without it does, so that a program can fall back', async () => {
+    expect(await once('ring')).toEqual(['-1 ENOSYS']);
+  });
+
   it('has figures in /proc that agree with each other and with the calls', async () => {
     expect(await once('figures', 6000)).toEqual([
       ...['rested True', 'fields True R True', 'cpu True True', 'memory True True', 'uptime True'],
