@@ -1,13 +1,29 @@
-import { chooseTargets, defineNemesis, targetOption, z } from 'assay/plugin';
+import { chooseTargets, defineNemesis, durationMs, type Fault, flag, type NodeId, targetOption, z } from 'assay/plugin';
 
 export default defineNemesis({
   name: 'kill',
   description: 'Kills node processes (SIGKILL) and restarts them: they lose their memory and keep every written byte.',
-  options: z.object({ target: targetOption('any') }),
+  options: z.object({
+    target: targetOption('any'),
+    signal: z
+      .enum(['kill', 'term'])
+      .default('kill')
+      .meta({ drawn: false })
+      .describe('term: stop each node gracefully, with SIGTERM, and kill it only after the grace period'),
+    grace: durationMs(10_000).meta({ drawn: false }).describe('with signal=term: how long a node may take to exit'),
+    rolling: flag(false)
+      .meta({ drawn: false })
+      .describe('whether to restart the nodes one after another; target=any then means all nodes'),
+  }),
   needs: () => ['kill'],
+  ignores: ({ signal }) => ({ grace: signal !== 'term' && `signal is ${signal}` }),
   disturbsLeader: true,
   next(context) {
-    const nodes = chooseTargets(context, context.options.target);
-    return nodes && { faults: [{ kind: 'kill', nodes }] };
+    const { target, signal, grace, rolling } = context.options;
+    const kill = (nodes: NodeId[]): Fault => ({ kind: 'kill', nodes, ...(signal === 'term' && { graceMs: grace }) });
+    const nodes = chooseTargets(context, rolling && target === 'any' ? 'all' : target);
+    if (!nodes) return undefined;
+    if (!rolling) return { faults: [kill(nodes)] };
+    return { faults: context.random.shuffle(nodes).map((node) => kill([node])), oneByOne: true };
   },
 });

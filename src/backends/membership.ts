@@ -1,7 +1,13 @@
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import type { ChangeStage, MembershipChange, MembershipReply } from '../core/ports/membership.js';
-import type { ProbeResult } from '../core/ports/probe.js';
+import { usFromMs } from '../core/kernel/units.js';
+import {
+  type ChangeStage,
+  LONGEST_REFUSAL_MS,
+  type MembershipChange,
+  type MembershipReply,
+} from '../core/ports/membership.js';
+import type { ProbeResult, Refusals } from '../core/ports/probe.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 
@@ -38,6 +44,7 @@ export interface MemberServer {
 export class Removal {
   private isRemoved = false;
   private isLearner = false;
+  private readonly refusals: Refusals[] = [];
 
   constructor(
     private readonly ports: LeaderPorts,
@@ -64,6 +71,11 @@ export class Removal {
     if (this.isLearner) return this.ask('promote').then(({ confirmed, detail }) => ({ confirmed, detail }));
     if (this.fault.staysAt !== 'joint') return this.addAgain('voter', onJoining);
     return this.remove().then((removed) => (removed.confirmed ? this.addAgain('voter', onJoining) : removed));
+  }
+
+  /** The long refusals since the last call. */
+  takeRefusals(): Refusals[] {
+    return this.refusals.splice(0).filter(({ fromUs, toUs }) => toUs - fromUs >= usFromMs(LONGEST_REFUSAL_MS));
   }
 
   private async remove(staysJoint = false): Promise<ProbeResult> {
@@ -131,8 +143,16 @@ export class Removal {
     // then waits a whole timeout. So it tries a few more times after the time limit: twice for each node of the fault,
     // because each node's addition and promotion can collide with this change.
     let spareTries = 2 * this.fault.nodes.length;
+    let refuser: NodeId | undefined;
     const askOne = async (leader: NodeId): Promise<MembershipReply> => {
       const reply = await system.changeMembership?.(requests, leader, { change, node: server.id, ...how }, address);
+      const isRefusal = reply?.needsOnlyQuorum && !reply.confirmed && change !== 'promote';
+      if (isRefusal) {
+        const toUs = clock.nowUs();
+        const earlier = refuser === leader ? this.refusals.pop() : undefined;
+        this.refusals.push({ leader, fromUs: earlier?.fromUs ?? toUs, toUs, detail: reply.detail });
+      }
+      refuser = isRefusal ? leader : undefined;
       return reply ?? { confirmed: false, detail: 'not supported' };
     };
     return askLeader(

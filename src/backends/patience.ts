@@ -2,11 +2,13 @@ import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
 
 /** How long the harness waits for a cluster while it injects or undoes a fault, in milliseconds. */
-export const PATIENCE_MS: Readonly<Record<'membership' | 'transfer' | 'restart' | 'probe', number>> = {
+export const PATIENCE_MS: Readonly<Record<'membership' | 'transfer' | 'maintenance' | 'restart' | 'probe', number>> = {
   /** For a leader to commit a membership change. An added server may have to catch up first. */
   membership: 60_000,
   /** For a leader to accept a leadership transfer. */
   transfer: 30_000,
+  /** For an adapter to report on a maintenance action. */
+  maintenance: 30_000,
   /** For a restarted server in a container to answer while other faults are in force. */
   restart: 60_000,
   /** For a server in a container to show the effect of a fault. */

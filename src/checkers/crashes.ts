@@ -18,6 +18,7 @@ import { type FaultSpan, Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
 import { tellLogLine } from '../core/kernel/log-lines.js';
 import { showTime } from '../core/kernel/units.js';
+import { stopsGracefully } from '../core/ports/faults.js';
 import { asAt } from '../core/ports/functions.js';
 import { markedOnce } from './alike-marks.js';
 import { ASSERTIONS } from './assertions/checker.js';
@@ -267,8 +268,9 @@ function titleOf(crash: CrashEvent): string {
   return describeCrash(crash, `at ${showTime(crash.timeUs)}`).replace(/(?<!\.)\.$/, '');
 }
 
-function describeFault({ inject: { nemesis, fault, at, timeUs }, toUs }: FaultSpan): string {
+function describeFault({ inject: { nemesis, fault, at, timeUs: probedUs }, fromUs, toUs }: FaultSpan): string {
+  const [name, timeUs] = stopsGracefully(fault) ? ['graceful stop', fromUs] : [fault.kind, probedUs];
   const where = 'nodes' in fault ? ` of ${fault.nodes.join(', ')}` : '';
   const until = toUs === Number.POSITIVE_INFINITY ? ' on' : ` to ${showTime(toUs)}`;
-  return `${fault.kind}${where} by ${nemesis}${asAt(at)} from ${showTime(timeUs)}${until}`;
+  return `${name}${where} by ${nemesis}${asAt(at)} from ${showTime(timeUs)}${until}`;
 }

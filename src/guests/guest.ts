@@ -60,6 +60,8 @@ export interface Guest {
    * What the result is asked to do takes effect in the next turn, too.
    */
   spawn?(spawned: Spawned): RunningProgram;
+  /** Present if the process can handle signals. It gets SIGTERM in the next turn. */
+  terminate?(): void;
   /** The id of the thread that is held back. */
   readonly heldThread?: number | undefined;
   /**

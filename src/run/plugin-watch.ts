@@ -31,6 +31,7 @@ const AWAITED = [
   'afterStart',
   'transferLeadership',
   'changeMembership',
+  'runMaintenance',
   'slowApply',
   'stateDigest',
   'conclude',

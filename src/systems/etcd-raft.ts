@@ -136,5 +136,11 @@ export default defineSystem({
     // Use a short operation timeout: a follower forwards a proposal only once, so a client may never get an answer.
     runDefaults: { rate: 20, recoveryMs: 30_000, operationTimeoutMs: 2000 },
   },
-  administration: { ...administration, upgrades: UPGRADES, demotes: true, changeStages: ['learner', 'joint'] },
+  administration: {
+    ...administration,
+    maintenanceActions: ['snapshot'],
+    upgrades: UPGRADES,
+    demotes: true,
+    changeStages: ['learner', 'joint'],
+  },
 });

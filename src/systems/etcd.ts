@@ -2,6 +2,7 @@ import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { etcdClient } from './etcd/client.js';
 import { DEFRAGMENTS } from './etcd/defragment.js';
 import { readLogSteps } from './etcd/log-steps.js';
+import { MAINTENANCE_ACTIONS, runMaintenance } from './etcd/maintenance.js';
 import { PEER_PORT, peerUrl } from './etcd/members.js';
 import { CLUSTER_FILE, changeMembers, clusterText } from './etcd/membership.js';
 import { etcdImage, programOf, readRelease, releases } from './etcd/releases.js';
@@ -143,7 +144,7 @@ export default defineSystem({
   },
   limits: {
     leastNodes: 1,
-    varies: [...Object.keys({ ...FLAGS, ...VARIABLES }), 'defragment'],
+    varies: Object.keys({ ...FLAGS, ...VARIABLES }),
     unfit({ heartbeat, election }, run) {
       for (const [option, value] of Object.entries({ heartbeat, election })) {
         if (value < 1 || !Number.isInteger(value)) return { option, reason: 'etcd accepts only whole milliseconds' };
@@ -165,6 +166,8 @@ export default defineSystem({
   administration: {
     transferLeadership: moveLeader,
     changeMembership: changeMembers,
+    maintenanceActions: MAINTENANCE_ACTIONS,
+    runMaintenance,
     returnsEmpty: true,
     upgrades: {
       ...releases.upgrades,

@@ -138,6 +138,7 @@ export default defineSystem({
   },
   administration: {
     ...administration,
+    maintenanceActions: ['snapshot', 'reload'],
     upgrades: UPGRADES,
     returnsEmpty: false,
     demotes: true,

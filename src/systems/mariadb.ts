@@ -1,6 +1,7 @@
 import { defineSystem, flag, z } from 'assay/plugin';
 import type { RowDataPacket } from 'mysql2/promise';
 import { CREATE_TABLE, connect, mariadbClient } from './mariadb/client.js';
+import { MAINTENANCE_ACTIONS, runMaintenance } from './mariadb/maintenance.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 const DATA = '/var/lib/mysql';
@@ -106,6 +107,8 @@ export default defineSystem({
     isolation: ({ isolation }) => isolation,
   },
   administration: {
+    maintenanceActions: MAINTENANCE_ACTIONS,
+    runMaintenance: (_, node, action, address) => runMaintenance(address(node), action),
     async setUp({ execute }) {
       const { exitCode, output } = await execute('n1', ['mariadb', '--socket=/assay/data/socket', '-e', CREATE_TABLE]);
       if (exitCode !== 0) throw new Error(output);

@@ -2,6 +2,7 @@ import { type ContainerNode, defineSystem, flag } from 'assay/plugin';
 import basic, { ALWAYS_SYNC, BINARY, CONFIG_FILE, clusterFlags } from './nats/basic.js';
 import { createBucket } from './nats/bucket.js';
 import { natsClient } from './nats/client.js';
+import { MAINTENANCE_ACTIONS, runMaintenance } from './nats/maintenance.js';
 import { changeMembers, OPERATOR } from './nats/membership.js';
 import { nameFile } from './nats/names.js';
 import { createWithLibrary } from './nats/npm-client.js';
@@ -9,8 +10,9 @@ import { stepDown } from './nats/transfer.js';
 import { BASIC, FIXED_MEMBERS } from './shared/basic-option.js';
 import { DEBIAN, Releases, releaseOption } from './shared/releases.js';
 
-/** Clients need no login as long as the system account is the only one. */
+/** Clients need no login as long as the system account is the only one. A reload forgets `--cluster_name`. */
 const SETTINGS = `include name.conf
+cluster { name: assay }
 accounts { $SYS { users: [${JSON.stringify(OPERATOR)}] } }
 `;
 
@@ -56,6 +58,8 @@ export default defineSystem({
   administration: {
     transferLeadership: stepDown,
     changeMembership: changeMembers,
+    maintenanceActions: (options) => (options.basic ? [] : MAINTENANCE_ACTIONS),
+    runMaintenance,
     returnsEmpty: true,
     // JetStream's clustered mode needs a second server.
     leastMembers: 2,

@@ -1,5 +1,5 @@
 import { defineSystem, wholeNumber, z } from 'assay/plugin';
-import { changeMembership } from './line-store/administration.js';
+import { changeMembership, runMaintenance } from './line-store/administration.js';
 import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, nodeNumberOf, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
@@ -88,5 +88,12 @@ export default defineSystem({
     varies: ['snapshotEntries', 'trailingEntries', 'maxEntriesPerMessage', 'chunkBytes'],
     runDefaults: { rate: 50 },
   },
-  administration: { changeMembership, demotes: true, changeStages: ['learner'], upgrades: releases.upgrades },
+  administration: {
+    changeMembership,
+    maintenanceActions: ['snapshot', 'purge'],
+    runMaintenance,
+    demotes: true,
+    changeStages: ['learner'],
+    upgrades: releases.upgrades,
+  },
 });

@@ -1,5 +1,5 @@
 import { defineSystem, flag, wholeNumber, z } from 'assay/plugin';
-import { changeMembership, transferLeadership } from './line-store/administration.js';
+import { changeMembership, runMaintenance, transferLeadership } from './line-store/administration.js';
 import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
@@ -108,7 +108,13 @@ export default defineSystem({
     varies: ['reads', 'snapshotEntries', 'segmentBytes', 'maxEntriesPerMessage', 'chunkBytes', 'preVote'],
     runDefaults: { rate: 20 },
   },
-  administration: { changeMembership, transferLeadership, upgrades: releases.upgrades },
+  administration: {
+    changeMembership,
+    maintenanceActions: ['snapshot'],
+    runMaintenance,
+    transferLeadership,
+    upgrades: releases.upgrades,
+  },
   // After these errors, Ratis closes the server. The store opens it again, so no exit shows them.
   observation: {
     fatalLines: [

@@ -1,5 +1,6 @@
 import { defineSystem, flag, LEADER_WORDS, type NodeId, wholeNumber, z } from 'assay/plugin';
 import { connect, redisClient, roleOf, untilInSync } from './redis/client.js';
+import { MAINTENANCE_ACTIONS, runMaintenance } from './redis/maintenance.js';
 import { readStateDigest } from './redis/state-digest.js';
 import { WATCHDOG } from './redis/watchdog.js';
 import { changedSettings } from './shared/changed-settings.js';
@@ -126,6 +127,8 @@ export default defineSystem({
     ignores: ({ failover }) => ({ sentinel: failover !== 'sentinel' && `--failover is ${failover}` }),
   },
   administration: {
+    maintenanceActions: MAINTENANCE_ACTIONS,
+    runMaintenance: (_, node, action, address) => runMaintenance(address(node), action),
     // Sentinel promotes no replica that has never had the master's data.
     async setUp({ nodes, address, clock }) {
       for (const node of nodes) await untilInSync(address(node), clock);

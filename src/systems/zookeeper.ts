@@ -4,6 +4,7 @@ import { DEBIAN, Releases, releaseOption } from './shared/releases.js';
 import basic, { INSTALL, RELEASE, serverCommand } from './zookeeper/basic.js';
 import { zookeeperClient } from './zookeeper/client.js';
 import { configurationFile, FIRST_CONFIGURATION, readMembers } from './zookeeper/configuration.js';
+import { takeSnapshot } from './zookeeper/maintenance.js';
 import { reconfigure } from './zookeeper/membership.js';
 
 /** Without `skipACL`, only a superuser may reconfigure. */
@@ -55,6 +56,8 @@ export default defineSystem({
   },
   administration: {
     changeMembership: reconfigure,
+    maintenanceActions: ({ release, image, bin }) => (release === DEBIAN && !image && !bin ? [] : ['snapshot']),
+    runMaintenance: takeSnapshot,
     changeStages: ['learner'],
     // A server does not start with a configuration that lacks it.
     returnsEmpty: true,

@@ -6,6 +6,7 @@ import { simBackend } from '../../src/guests/sim-backend.js';
 import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
 import { compileWasi, lacksWasi } from '../support/wasm.js';
 import { describeCrashes, PUPPET_SCRIPT, puppetOf } from './crashes.js';
+import { itStopsGracefully } from './graceful-stops.js';
 import { witness } from './witness/systems.js';
 
 // docker.test.ts has the same cases for containers.
@@ -30,12 +31,28 @@ describeCrashes(
   ([, trouble]) => (/full|failed-call|unreadable|empty/.test(trouble) ? 'it has no files of its own' : undefined),
 );
 
+itStopsGracefully(
+  'a child process',
+  processBackend,
+  puppetOf(() => ({ file: process.execPath, args: [PUPPET_SCRIPT] })),
+);
+itStopsGracefully(
+  'JavaScript in the simulator',
+  simBackend,
+  puppetOf(() => ({ file: PUPPET_SCRIPT, args: ['sandbox'] })),
+);
+
 describe.skipIf(await lacksSupervisor())('with the supervisor', () => {
   const folder = buildFolder();
   let file: string;
   beforeAll(async () => {
     file = await compileC('puppet.c', folder);
   });
+  itStopsGracefully(
+    'a Linux program in the simulator',
+    simBackend,
+    puppetOf(() => ({ file, args: [] })),
+  );
   describeCrashes(
     'a Linux program in the simulator',
     simBackend,
@@ -48,6 +65,12 @@ describe.skipIf(await lacksWasi('c'))('with a compiler for WASI', () => {
   beforeAll(async () => {
     file = await compileWasi('c', '../native/puppet.c');
   });
+  itStopsGracefully(
+    'WebAssembly in the simulator',
+    simBackend,
+    puppetOf(() => ({ file, args: [] })),
+    false,
+  );
   describeCrashes(
     'WebAssembly in the simulator',
     simBackend,

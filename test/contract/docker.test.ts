@@ -10,11 +10,20 @@ import { lacksDocker } from '../support/requirements.js';
 import { inTurn } from '../support/turns.js';
 import { describeClusterContract } from './cluster.js';
 import { describeCrashes, puppetServer } from './crashes.js';
+import { itStopsGracefully } from './graceful-stops.js';
 import { describePromises } from './promises.js';
 import { witnessServer } from './witness/systems.js';
 
 /** The faults that reach another project's server in another way than Assay's own nodes. */
-const OF_THE_SERVER = ['power', 'bit-flip', 'clock-jump', 'transfer-leadership', 'remove-member', 'upgrade'] as const;
+const OF_THE_SERVER = [
+  'power',
+  'bit-flip',
+  'clock-jump',
+  'transfer-leadership',
+  'remove-member',
+  'upgrade',
+  'maintenance',
+] as const;
 
 describe.skipIf(await lacksDocker())('with a Docker engine', () => {
   const leftovers = () => listOwn(new Engine().docker);
@@ -25,6 +34,7 @@ describe.skipIf(await lacksDocker())('with a Docker engine', () => {
   inTurn(describe)("and another project's server", () => {
     describeClusterContract(dockerBackend, etcd, leftovers, sized(OF_THE_SERVER, undefined));
   });
+  inTurn(describe)('and a server that shuts down', () => itStopsGracefully('a container', dockerBackend, puppetServer));
   inTurn(describe)('and witnesses', () => describePromises(dockerBackend, witnessServer));
   inTurn(describe)('and a server that crashes', () => describeCrashes('a container', dockerBackend, puppetServer));
 });

@@ -22,6 +22,7 @@ export const EXAMPLES: { readonly [Kind in FaultKind]: Extract<Fault, { kind: Ki
   reorder: { kind: 'reorder', links: [{ from: 'n1', to: 'n2' }], probability: 0.5, byMs: 50 },
   'late-requests': { kind: 'late-requests', nodes: ['n2'], probability: 0.5, byMs: 50 },
   'disk-error': { kind: 'disk-error', nodes: ['n3'], call: 'sync', nth: 2, error: 'EIO' },
+  maintenance: { kind: 'maintenance', nodes: ['n3'], action: 'snapshot' },
   'slow-apply': { kind: 'slow-apply', nodes: ['n3'], byMs: 50 },
   reset: { kind: 'reset', links: [{ from: 'n1', to: 'n2' }], moment: 'send', nth: 1 },
 };

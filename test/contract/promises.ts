@@ -38,7 +38,7 @@ export function describePromises(backend: Backend, witness: System): void {
 
     for (const kind of FAULT_KINDS) {
       // Skip faults that act on the protocol: a witness only observes its environment.
-      if (['byzantine', 'transfer-leadership', 'remove-member', 'slow-apply'].includes(kind)) continue;
+      if (['byzantine', 'transfer-leadership', 'remove-member', 'slow-apply', 'maintenance'].includes(kind)) continue;
       it(`${kind}: ${PROMISES.get(kind)}`, async (context) => {
         expect(PROMISES.get(kind)).toBeDefined();
         const ability = abilities[kind];
@@ -163,6 +163,7 @@ function silences(fault: Fault, { from, to }: Link): boolean {
     case 'reorder':
     case 'late-requests':
     case 'slow-apply':
+    case 'maintenance':
     case 'reset':
       return false;
   }

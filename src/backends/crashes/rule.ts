@@ -49,7 +49,7 @@ export interface Situation extends DiskTrouble {
    * only over a failed request.
    */
   readonly mayRestart?: boolean | 'for-peer';
-  /** Whether the run has asked it to stop. */
+  /** Whether the run or a fault has sent it SIGTERM. */
   readonly isStopping?: boolean;
   /** Whether any of its processes has answered. If not, its command is most likely wrong. */
   readonly hasAnswered: boolean;
@@ -106,6 +106,11 @@ export function judgeCrash(incident: Incident, situation: Situation): Judgement 
   return { crash, excuse: excuseOf(crash, manner, incident, situation) };
 }
 
+/** Whether a process that got SIGTERM has ended as it should. Only its log is then judged. */
+export function isCleanStop(end: End): boolean {
+  return end.kind === 'exited' ? end.code === 0 || end.code === 143 : end.reason === 'was killed by SIGTERM';
+}
+
 /** Whether it is a bad access of memory or a runtime's own error, which no fault excuses. */
 export function hasRuntimeError(incident: Incident): boolean {
   return mannerOf(tell(incident), incident) === 'runtime-error';
@@ -157,6 +162,8 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
   if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
+  // Many correct servers end their shutdown with a fatal line, or with the exit code 1.
+  if (isStopping && end && !isCompanion) return manner === 'orderly' ? 'shutdown' : undefined;
   const hasGivenUp = () => manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest);
   const blamesPeer = () => [...wordsOf(crash), lastWordsIn(incident.before.lines) ?? ''].some(tellsOfFailedRequest);
   if (mayRestart && hasGivenUp() && (mayRestart === true || blamesPeer())) return 'restarted';

@@ -5,6 +5,7 @@ import { hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
 import { ABLE, throughAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
+import { maintenanceAbility } from '../maintenance.js';
 import { isWithin } from '../ties/volume-owners.js';
 import { upgradeAbility } from '../upgrades.js';
 import { DATA_DIR } from './containers/first-files.js';
@@ -30,6 +31,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     'bit-flip': ABLE,
     'clock-jump': ABLE,
     'clock-rate': ABLE,
+    maintenance: maintenanceAbility(system),
     'transfer-leadership': throughAdapter(system, 'transferLeadership'),
     'remove-member': throughAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),

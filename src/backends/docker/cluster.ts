@@ -483,15 +483,17 @@ export class DockerCluster implements Cluster {
   private async reportCrash(node: NodeContainer, end: UnexpectedExit): Promise<Excuse | undefined> {
     const ofEnd = this.restartsOf(node.id).situationOf(end.exitCode);
     const trouble = node.troubleAt();
+    const isStopping = node.process.wasTerminated();
     // The crash is reported even if its log cannot be read.
     const log = await node.log(LOG_LINES_READ).catch(() => []);
     const fromMs = end.startedMs + this.parts.engineAheadMs;
     return this.crashes.ended(node, end, log, {
       ...ofEnd,
       ...trouble,
+      isStopping,
       hasAnswered: this.haveAnswered.has(node.id),
       machine: {
-        wasSignalled: await wasSignalled(this.parts.engine, node.server, fromMs, end.endedMs),
+        wasSignalled: !isStopping && (await wasSignalled(this.parts.engine, node.server, fromMs, end.endedMs)),
         outOfMemory: end.outOfMemory,
       },
     });

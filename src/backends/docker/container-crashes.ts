@@ -72,7 +72,7 @@ export class ContainerCrashes {
   ): void {
     const situationAt = (timeUs: Micros): Situation => ({
       ...node.troubleAt(this.originMs + msFromUs(timeUs)),
-      isStopping: timeUs >= stoppingUs,
+      isStopping: timeUs >= stoppingUs || node.process.wasTerminated(this.originMs + msFromUs(timeUs)),
       isCompanion: isCompanion || this.companions.includes(node.id),
       hasAnswered,
       machine: {},

@@ -17,6 +17,7 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     'clock-rate': unable("a process's timers run on the kernel's clock, whose rate is the same for all processes"),
     'transfer-leadership': unable('Assay cannot ask nodes that talk over stdin and stdout to transfer leadership'),
     'remove-member': unable('Assay cannot ask nodes that talk over stdin and stdout to change the membership'),
+    maintenance: unable('Assay cannot ask nodes that talk over stdin and stdout to run a maintenance action'),
     upgrade: unable('this backend cannot change the program of a node during a run'),
     byzantine: unable(
       'to turn a node into a traitor, Assay must clone the node or its disk, which only the simulator can do. Try --backend sim',

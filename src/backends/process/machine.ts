@@ -1,8 +1,11 @@
 import type { Exchange } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
+import { isCleanStop } from '../crashes/rule.js';
+import { exitsWithin, withForced } from '../graceful-stop.js';
 import type { Finding } from '../lines/findings.js';
 import { oneAtATime } from '../one-at-a-time.js';
 import { endOfLog } from './log-end.js';
@@ -79,21 +82,29 @@ export class Machine {
     }
     const { exitCode } = await process.ended;
     await gone;
-    if (exitCode === undefined) return { confirmed: true, detail: 'another fault keeps it down' };
+    if (exitCode === undefined || Number.isFinite(process.stoppingUs))
+      return { confirmed: true, detail: 'another fault keeps it down' };
     return { confirmed: false, detail: `ended with exit code ${exitCode}` };
   }
 
-  kill(): Promise<ProbeResult> {
+  /** @param graceMs how long the process may take to exit after SIGTERM. Default: it gets only SIGKILL. */
+  kill(graceMs?: number): Promise<ProbeResult> {
     this.faults.down++;
     return this.inTurn(async () => {
       const { process } = this;
       const wasAlive = process?.isAlive;
+      const forced: NodeId[] = [];
+      if (process?.isAlive && graceMs !== undefined) {
+        process.terminate();
+        if (!(await exitsWithin(this.ports.clock, graceMs, () => process.isAlive && !this.isStopped)))
+          forced.push(this.id);
+      }
       process?.kill();
       await this.gone;
       if (!process || !wasAlive) return { confirmed: true, detail: 'it had no process' };
       const { survivors } = await process.ended;
       if (survivors.length > 0) return { confirmed: false, detail: `process ${survivors.join(', ')} is still there` };
-      return { confirmed: true, detail: `process ${process.pid} and its children are gone` };
+      return withForced({ confirmed: true, detail: `process ${process.pid} and its children are gone` }, forced);
     });
   }
 
@@ -152,10 +163,16 @@ export class Machine {
     if (end.survivors.length > 0) onNote(`process ${end.survivors.join(', ')} of ${this.id} could not be killed`);
     this.ports.exchange.ended(this.id);
     const lines = log.lines(process.startedUs);
-    const situation = { hasAnswered: this.wasReady, machine: {} };
+    const situationAt = (atUs: Micros) => ({
+      isStopping: atUs >= process.stoppingUs,
+      hasAnswered: this.wasReady,
+      machine: {},
+    });
     const { exitCode: code, timeUs } = end;
-    const ofEnd = code === undefined ? [] : [crashes.ofEnd(lines, timeUs, { kind: 'exited', code }, situation)];
-    for (const finding of [...crashes.ofLog(lines, () => situation), ...ofEnd]) crashes.report(finding);
+    const situation = situationAt(timeUs);
+    const wasAsked = code === undefined || (situation.isStopping && isCleanStop({ kind: 'exited', code }));
+    const ofEnd = wasAsked ? [] : [crashes.ofEnd(lines, timeUs, { kind: 'exited', code }, situation)];
+    for (const finding of [...crashes.ofLog(lines, situationAt), ...ofEnd]) crashes.report(finding);
   }
 }
 

@@ -17,7 +17,7 @@ import type { NodeLog } from './streams/node-log.js';
 import { Output, type OutputPorts } from './streams/output.js';
 import type { Guard } from './tree/guard.js';
 import { entryOf } from './tree/process-table.js';
-import { DATA_DIR_VARIABLE, killTree, type TreeMarks } from './tree/process-tree.js';
+import { DATA_DIR_VARIABLE, killTree, send, type TreeMarks } from './tree/process-tree.js';
 import type { NodeFiles } from './workspace.js';
 
 const KILLED = 128 + constants.signals.SIGKILL;
@@ -55,6 +55,8 @@ export class NodeProcess {
   readonly ended: Promise<ProcessEnd>;
   /** False from the moment of its exit or kill. */
   isAlive = true;
+  /** When it got SIGTERM. */
+  stoppingUs: Micros = Number.POSITIVE_INFINITY;
   private decideEnd: (isKill: boolean) => void = () => {};
 
   /** @throws AssayError `not-ready` if the machine cannot execute the program */
@@ -113,6 +115,12 @@ export class NodeProcess {
     void exit.then(() => this.end(false));
   }
 
+  /** Sends SIGTERM to the first process alone, as a container's init does. */
+  terminate(): void {
+    this.stoppingUs = this.ports.clock.nowUs();
+    send(this.pid, 'SIGTERM');
+  }
+
   kill(): void {
     this.end(true);
   }
@@ -132,7 +140,10 @@ export class NodeProcess {
     const code = survivors.includes(this.pid) ? KILLED : await this.exit;
     // Keep any exit code other than SIGKILL's: the process may have crashed just before the kill.
     const exitCode = isKill && code === KILLED ? undefined : code;
-    const findings = [...(await output.close(exitCode !== undefined)), ...input.close(output.lastLineUs)];
+    const findings = [
+      ...(await output.close(exitCode !== undefined && timeUs < this.stoppingUs)),
+      ...input.close(output.lastLineUs),
+    ];
     ports.log.drain();
     this.sdk?.close();
     return { timeUs, exitCode, survivors, findings, unfinished: output.unfinished() };

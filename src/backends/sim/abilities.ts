@@ -3,6 +3,7 @@ import type { Abilities, System } from '../../core/contracts/system.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
 import { ABLE, throughAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
+import { maintenanceAbility } from '../maintenance.js';
 import { upgradeAbility } from '../upgrades.js';
 
 interface Known {
@@ -40,6 +41,7 @@ export function abilitiesFor(
     'bit-flip': server && server.checksummedFiles === undefined ? unnoticed : ABLE,
     'clock-jump': ABLE,
     'clock-rate': ABLE,
+    maintenance: maintenanceAbility(system),
     'transfer-leadership': throughAdapter(system, 'transferLeadership'),
     'remove-member': throughAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),

@@ -148,7 +148,10 @@ export class HostedSimNode extends SimNode {
     return this.files.flipBit(WAL_FILE);
   }
 
-  /** Stops the process gracefully, as SIGTERM does. */
+  terminate(): void {
+    this.deliver({ handle: () => this.host?.stop(() => this.kill()) });
+  }
+
   stop(): void {
     this.isStopped = true;
     this.host?.stop(() => {});

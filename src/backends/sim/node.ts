@@ -116,6 +116,9 @@ export abstract class SimNode {
     this.connections.clear();
   }
 
+  /** Sends SIGTERM to the process. */
+  abstract terminate(): void;
+
   /** Time in which a restarted or resumed process must answer. */
   get servesWithinUs(): Micros {
     return 2_000_000;

@@ -1,6 +1,6 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { ChosenNemesis } from '../../results/store/strategy-states.js';
-import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
 import { isScripted } from './chosen-nemeses.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { chosenSchedules, withAnyOptions } from './schedules/any-nemesis.js';
@@ -22,6 +22,7 @@ import {
   SPLITS,
 } from './schedules/mixing.js';
 import { type DirectedSchedule, times } from './schedules/notation.js';
+import { CHANGES_WHILE_DOWN, GRACEFUL_STOPS, MAINTENANCE, OVERTAKEN_THREADS } from './schedules/operations.js';
 import { OUTAGES } from './schedules/outages.js';
 import { AT_FUNCTIONS, CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from './schedules/races.js';
 import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
@@ -132,6 +133,10 @@ export const FAMILIES: readonly Family[] = [
   { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],       schedules: SLOW_CHANGES,     isAlone: true },
   { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],    schedules: RECALLED_MEMBERS, isAlone: true },
   { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],    schedules: FAILED_WRITES,    isAlone: true },
+  { name: 'graceful stops',     weight: 50,  needs: ['episodes'],                schedules: GRACEFUL_STOPS,   isAlone: true },
+  { name: 'maintenance',        weight: 40,  needs: ['program'],                 schedules: MAINTENANCE,      isAlone: true },
+  { name: 'overtaken threads',  weight: 60,  needs: ['episodes'],                schedules: OVERTAKEN_THREADS, isAlone: true },
+  { name: 'changes while down', weight: 30,  needs: ['successor', 'program'],    schedules: CHANGES_WHILE_DOWN, isAlone: true },
   // The same, for one kind of cluster each.
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
@@ -170,7 +175,7 @@ export function familiesWith(chosen: readonly ChosenNemesis[] | undefined): read
 
 function nemeses(which: 'built-in' | 'other'): Family['schedules'] {
   return ({ possible: { target } }, random) => {
-    const all = [...target.catalogue.nemeses.values()];
+    const all = usualNemeses(target.catalogue);
     const chosen = all.filter(({ name }) => isBuiltInNemesis(name, target.catalogue) === (which === 'built-in'));
     return withAnyOptions(chosen, random);
   };

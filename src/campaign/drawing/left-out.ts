@@ -2,7 +2,7 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
-import { type Ability, EARLY_BREAK, USUAL_DAMAGES } from '../../core/ports/faults.js';
+import { type Ability, EARLY_BREAK, GRACEFUL_STOP, USUAL_DAMAGES } from '../../core/ports/faults.js';
 import { type Catalogue, find, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { beyondLimit } from '../../run/plan/most-faulty.js';
 import { byDefault, sparedFaults } from '../../run/plan/unsupported-faults.js';
@@ -10,7 +10,7 @@ import type { Target } from './target.js';
 
 /** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault or a kind of damage that hunts draw */
 export function requireFaultNames(without: readonly string[], { nemeses }: Catalogue): void {
-  const names = new Set<string>([...nemeses.keys(), ...FAULT_KINDS, ...USUAL_DAMAGES, EARLY_BREAK]);
+  const names = new Set<string>([...nemeses.keys(), ...FAULT_KINDS, ...USUAL_DAMAGES, EARLY_BREAK, GRACEFUL_STOP]);
   const wrong = without.find((name) => !names.has(name));
   if (wrong === undefined) return;
   const wayOut =

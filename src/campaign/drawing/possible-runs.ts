@@ -2,7 +2,7 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
-import type { FaultKind } from '../../core/ports/faults.js';
+import { type FaultKind, GRACEFUL_STOP } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { isOfAudit } from '../../run/plan/plan-nemesis.js';
@@ -147,6 +147,7 @@ export class PossibleRuns {
         // An audit comes after most episodes, so a weakness would excuse nearly every run.
         (each) =>
           !without.includes(each.spec.name) &&
+          !(each.options.signal === 'term' && without.includes(GRACEFUL_STOP)) &&
           !each.kinds.some((kind) => (isOfAudit(each) ? avoids(kind) : spared.has(kind))),
       );
       const clients = evenClients(system, traits, run.concurrency, run.nodes);

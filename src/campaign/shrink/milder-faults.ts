@@ -1,4 +1,4 @@
-import { breaksEarly, type Fault, type Link } from '../../core/ports/faults.js';
+import { breaksEarly, type Fault, type Link, stopsGracefully } from '../../core/ports/faults.js';
 
 /**
  * Delays are not halved below this value, because they would be indistinguishable from the simulator's normal delays.
@@ -19,7 +19,8 @@ export function milderThan(fault: Fault): Fault[] {
  */
 export function strengthOf(fault: Fault): number {
   const reach = 'nodes' in fault ? fault.nodes.length : fault.links.length;
-  const damage = fault.kind === 'power' ? (fault.damage?.length ?? 0) : Number(breaksEarly(fault));
+  const damage =
+    fault.kind === 'power' ? (fault.damage?.length ?? 0) : Number(breaksEarly(fault) || stopsGracefully(fault));
   return (Math.log2(1 + reach) + damage + Math.log2(1 + delayMsOf(fault))) / 20;
 }
 
@@ -48,6 +49,8 @@ function shorter(fault: Fault): Fault[] {
 
 function lessDamaging(fault: Fault): Fault[] {
   if (fault.kind === 'cut' && breaksEarly(fault)) return [{ kind: 'cut', links: fault.links }];
+  // A story then has a graceful stop only if the shutdown matters.
+  if (stopsGracefully(fault)) return [{ kind: 'kill', nodes: fault.nodes }];
   if (fault.kind !== 'power' || !fault.damage?.length) return [];
   const { damage, ...plain } = fault;
   return [plain, ...(damage.length > 1 ? damage.map((_, at) => ({ ...plain, damage: damage.toSpliced(at, 1) })) : [])];

@@ -8,6 +8,7 @@ import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
+import { GracefulStops } from './graceful-stops.js';
 import { hitNothing, RunCounts } from './run-counts.js';
 import { Treasons } from './treasons.js';
 import { UnderFaults } from './under-faults.js';
@@ -113,6 +114,7 @@ class EvidenceChecker implements Checker {
   readonly class = 'needs-end';
   private readonly counts: RunCounts;
   private readonly underFaults = new UnderFaults();
+  private readonly stops = new GracefulStops();
   private readonly treasons: Treasons;
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
@@ -144,6 +146,7 @@ class EvidenceChecker implements Checker {
     // Nobody expects one or two nodes to serve under a fault.
     if ((this.options.nodes ?? 3) > 2) this.underFaults.observe(event);
     if (event.kind !== 'fault') return;
+    this.stops.observe(event);
     const { phase, probe, nemesis } = event;
     const hasFailed = !probe.confirmed && !probe.accepted && !this.treasons.isExcused(event);
     if (hasFailed && this.options.mayStayDown && bringsNodesBack(event)) {
@@ -181,6 +184,8 @@ class EvidenceChecker implements Checker {
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
+      ...this.stops.warnings,
+      ...this.declined().map((name) => `Not tested: ${name} (no node carried it out).`),
       ...(this.sparesNodes
         ? ['The faults affected only auxiliary machines or their links, and no node of the cluster.']
         : []),
@@ -259,8 +264,21 @@ class EvidenceChecker implements Checker {
     return this.unconfirmed.filter(bringsNodesBack);
   }
 
+  /** The nemeses with only optional faults that have had no effect, if others have had one. */
+  private declined(): string[] {
+    const names = this.options.nemeses
+      .filter(
+        ({ name, kinds }) =>
+          !this.confirmedBy.get(name) && kinds.length > 0 && kinds.every((kind) => hasTrait(kind, 'optional')),
+      )
+      .map(({ name }) => name);
+    return this.confirmedFaults() > 0 ? [...new Set(names)] : [];
+  }
+
   private doubts(): string[] {
-    const { nemeses, expectLeaderChange, ratePerSecond = 0, load, waitedUs } = this.options;
+    const { expectLeaderChange, ratePerSecond = 0, load, waitedUs } = this.options;
+    const declined = this.declined();
+    const nemeses = this.options.nemeses.filter(({ name }) => !declined.includes(name));
     const wanted = (ratePerSecond * (this.load.toUs - this.load.fromUs - (waitedUs?.() ?? 0))) / 1e6;
     const minOk = Math.max(this.options.minOk ?? 10, Math.floor(LEAST_SHARE * wanted));
     const { ok, okDuringFaults, okAfterOutages, leaders } = this.counts;
@@ -368,6 +386,7 @@ class EvidenceChecker implements Checker {
       [`${this.words.change.replace(/^guessed /, '').replace(/ (.)/g, (_, first: string) => first.toUpperCase())}s`]:
         leaders.changes,
       failedProbes: this.unconfirmed.length,
+      ...this.stops.facts,
     };
     if (this.treasons.hits !== undefined) facts.treasonsThatBit = this.treasons.hits;
     const notBack = this.notBack();

@@ -4,6 +4,7 @@ import type { FaultEvent, StatusEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+import { stopsGracefully } from '../../core/ports/faults.js';
 import type { Health } from './health.js';
 
 /**
@@ -66,11 +67,13 @@ export class ElectionTimes {
   }
 
   /** @param quorum the nodes that are healthy now, if they form a quorum and no other node can reach them */
-  observeFault({ timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
+  observeFault({ fault, timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
     // Discard the elections that ended after this fault began, because it may have disturbed them. They can exist
     // because a fault's event is recorded only after its probe.
     this.ended = this.ended.filter(({ knownUs }) => knownUs <= beganUs);
     this.current = undefined;
+    // A leader may go on leading while it shuts down.
+    if (stopsGracefully(fault)) return;
     const { wasCalm, changedUs } = this.health.before;
     const wasHealthy = wasCalm && changedUs <= beganUs;
     const former = this.leaders.findLast(({ sinceUs }) => sinceUs <= beganUs);

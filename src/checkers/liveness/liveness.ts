@@ -20,6 +20,7 @@ import { MembershipChanges } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import type { QuorumRule } from './quorum.js';
 import { ReadsFirst } from './reads-first.js';
+import { RefusedChanges } from './refused-changes.js';
 import { AbsentNodes } from './rest/absent-nodes.js';
 import { LastPhase } from './rest/last-phase.js';
 import { Members } from './rest/members.js';
@@ -84,6 +85,7 @@ export class Liveness {
    * phase.
    */
   private readonly lateCatchUp: CatchUp | undefined;
+  private readonly refusedChanges: RefusedChanges | undefined;
   private readonly leaderships: Leaderships;
   private readonly members = new Members();
   readonly clientErrors = new ClientErrors();
@@ -128,6 +130,7 @@ export class Liveness {
     const limitMs = virtualTime && options.judgesChanges ? membershipChangeMs : undefined;
     this.membership =
       limitMs === undefined ? undefined : new MembershipChanges(health, limitMs, steadiness?.partialPartitions);
+    this.refusedChanges = virtualTime && options.judgesChanges ? new RefusedChanges(health, cluster) : undefined;
 
     this.healedMajority =
       options.healsMajorityFirst && (isPromised || (trustsStatus && steadiness))
@@ -153,6 +156,7 @@ export class Liveness {
     this.leaderships.observe(event);
     this.readsFirst?.observe(event);
     this.members.observe(event);
+    this.refusedChanges?.observe(event);
     this.absentNodes?.observe(event);
     this.unserved.observe(event);
     this.clientErrors.observe(event);
@@ -190,6 +194,7 @@ export class Liveness {
 
   /** Whether the history violates `healed-majority` or `membership`. That is certain only once the load has ended. */
   hasStoodStill(): boolean {
+    if (this.refusedChanges?.anomalies.length) return true;
     return this.healedMajority?.hasStoodStill === true || this.membership?.conclude().verdict === 'invalid';
   }
 
@@ -211,8 +216,9 @@ export class Liveness {
     const { lastPhase, skipped, status } = this;
     const withDigests = (check: CheckResult) =>
       check.checker === status.name && status.hasDigests() ? status.conclude() : check;
-    if (isCutOff) return withoutLastPhase(checks.map(withDigests), 'the run was cut off before its end');
-    const judged = [...checks.map(withDigests), ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
+    const ofHistory = (this.refusedChanges?.addTo(checks) ?? checks).map(withDigests);
+    if (isCutOff) return withoutLastPhase(ofHistory, 'the run was cut off before its end');
+    const judged = [...ofHistory, ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
     // Move the added checks next to the other liveness checks.
     all.splice(

@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type FaultKind, nodesOf } from '../../core/ports/faults.js';
+import { type FaultKind, nodesOf, stopsGracefully } from '../../core/ports/faults.js';
 
 /** What a node has reported this long before its end is nearly always on its disk, so losing it earns a warning. */
 const USUALLY_DURABLE_US = 100_000;
@@ -28,7 +28,7 @@ export type Losses = readonly FaultKind[] | 'any';
 /** What the faults of a run allow a correct replica to do. */
 export class NodeFaults {
   readonly timeline = new Timeline();
-  /** When each fault began that ended a process of the node. */
+  /** When faults ended the node's processes. */
   private readonly endsUs = new Map<NodeId, Micros[]>();
 
   constructor(
@@ -40,14 +40,15 @@ export class NodeFaults {
     this.timeline.observe(event);
     if (event.kind !== 'fault' || !hasTrait(event.fault.kind, 'restarts')) return;
     if (event.phase === 'heal' && event.fault.kind !== 'upgrade') return;
-    for (const node of nodesOf(event.fault)) getOrAdd(this.endsUs, node, () => []).push(beganUsOf(event));
+    const endUs = stopsGracefully(event.fault) ? event.timeUs : beganUsOf(event);
+    for (const node of nodesOf(event.fault)) getOrAdd(this.endsUs, node, () => []).push(endUs);
   }
 
   restartsOf(node: NodeId): number {
     return this.endsUs.get(node)?.length ?? 0;
   }
 
-  /** When the fault began that ended the node's latest process. */
+  /** When a fault ended the node's latest process. */
   endedUs(node: NodeId): Micros | undefined {
     return this.endsUs.get(node)?.at(-1);
   }

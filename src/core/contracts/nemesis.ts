@@ -39,6 +39,8 @@ export interface NemesisContext<Options> {
   readonly needsOldNode?: boolean;
   /** The fewest voters that must stay in the cluster. Default: 1. */
   readonly leastMembers?: number | undefined;
+  /** The adapter's `maintenanceActions`. Default: none. */
+  readonly maintenanceActions?: readonly string[] | undefined;
   /** Whether this round stays to the end of the run, because the nemesis {@link Nemesis.lasts}. Default: false. */
   readonly isLast?: boolean;
   /** Whether the system has no leader at all. If so, choose targets that do not need one. Default: false. */
@@ -56,6 +58,11 @@ export interface NemesisContext<Options> {
 /** One round of a nemesis. The runner injects its faults together and heals them together. */
 export interface Episode {
   readonly faults: readonly Fault[];
+  /**
+   * Whether each fault is healed before the next one begins, as in a rolling restart. Each fault lasts for the round's
+   * duration, and so does the pause after it. Default: false.
+   */
+  readonly oneByOne?: boolean;
   /**
    * Twins that come first. The clients wait while these meet their sides, `faults` replace them, and the nodes connect again.
    * That time counts neither for the round nor for the run. A run of test commands leaves them out. Absent: none.

@@ -211,6 +211,22 @@ export interface Administration<Options, Prepared = unknown> {
     prepared?: Prepared,
   ): Promise<MembershipReply>;
   /**
+   * The names of what an operator may ask a running node to do at any time, such as `snapshot` or `compact`. No action may
+   * change what clients read. The nemesis `maintenance` needs them. Default: none.
+   */
+  readonly maintenanceActions?: readonly string[];
+  /**
+   * Asks a node to run one of the `maintenanceActions`. Return `confirmed: true` if it has done or begun that. The node may
+   * be cut off, paused or down, so a refusal is no violation.
+   */
+  runMaintenance?(
+    requests: Requests,
+    node: NodeId,
+    action: string,
+    address: AddressOf,
+    prepared?: Prepared,
+  ): Promise<ProbeResult>;
+  /**
    * Asks a node to sleep `delayMs` in each call of its state machine, such as applying an entry or saving a snapshot,
    * until it is asked for 0 or restarts. The fault `slow-apply` needs this. Default: nodes cannot be asked.
    */

@@ -210,7 +210,7 @@ export type WrittenCommand =
 export const CLIENT_MACHINE = 'assay-client';
 
 /** The functions of an adapter that a client program can take over. */
-export const PROGRAM_ANSWERS = ['status', 'changeMembership', 'transferLeadership'] as const;
+export const PROGRAM_ANSWERS = ['status', 'changeMembership', 'transferLeadership', 'runMaintenance'] as const;
 export type ProgramAnswer = (typeof PROGRAM_ANSWERS)[number];
 
 /** A client in any language: a program that reads operations as lines of JSON, and prints their outcomes. */

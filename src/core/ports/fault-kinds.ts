@@ -18,6 +18,7 @@ export type FaultTrait =
   | 'counts-as-faulty' // It uses up one of the traitors that a Byzantine system tolerates, even a durable one.
   | 'may-stay' // The cluster must recover even if the fault is never healed.
   | 'strikes-once' // It hits one call or connection, and does nothing after that.
+  | 'optional' // A correct node may always decline it, so no verdict needs it beside other faults.
   | 'timed-probe' // Its probe measures a duration, so a failed one does not show that the node is down.
   | 'needs-peers' // It cannot happen to a cluster of one node.
   | 'needs-leader' // The leader carries it out.
@@ -58,6 +59,7 @@ const TRAITS: Readonly<Record<FaultKind, readonly FaultTrait[]>> = {
   'disk-error': [...BAD_DISK, 'fails-io', 'strikes-once'],
   'slow-apply': ['stalls'],
   reset: ['strikes-once', 'needs-peers'],
+  maintenance: ['stalls', 'delays-writes', 'optional'],
 };
 
 export const FAULT_KINDS = Object.keys(TRAITS) as readonly FaultKind[];

@@ -48,8 +48,12 @@ export type Fault =
    * its next retransmission, as with a low `tcp_retries2`.
    */
   | { readonly kind: 'cut'; readonly links: readonly Link[]; readonly breaksAfterMs?: number | undefined }
-  /** SIGKILL: memory is lost, written bytes survive. The undo restarts the node. */
-  | { readonly kind: 'kill'; readonly nodes: readonly NodeId[] }
+  /**
+   * SIGKILL: memory is lost, written bytes survive. The undo restarts the node.
+   *
+   * With `graceMs`, the process first gets SIGTERM, and so long to exit. The injection lasts until the process is gone.
+   */
+  | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly graceMs?: number | undefined }
   /**
    * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files.
    *
@@ -98,6 +102,8 @@ export type Fault =
   | { readonly kind: 'clock-rate'; readonly nodes: readonly NodeId[]; readonly rate: number }
   /** The current leader transfers its leadership to the node in `nodes`. There is nothing to undo. */
   | { readonly kind: 'transfer-leadership'; readonly nodes: readonly [NodeId] }
+  /** These nodes are asked to run one of the adapter's `maintenanceActions`. There is nothing to undo. */
+  | { readonly kind: 'maintenance'; readonly nodes: readonly NodeId[]; readonly action: string }
   /**
    * The leader is asked to remove all these nodes from the cluster at once. The undo adds them back. With `wipe` they
    * return without any data, like new machines that replace broken ones. With `staysAt`, the injection stops midway: at
@@ -158,6 +164,8 @@ export type Ability =
       readonly ofThreads?: boolean;
       /** For `byzantine`: whether traitors have the behaviours in `COPIES`, and no scripted lies. */
       readonly onlyCopies?: boolean;
+      /** For `maintenance`: the adapter's `maintenanceActions`. */
+      readonly actions?: readonly string[];
     }
   | { readonly able: false; readonly reason: string };
 
@@ -180,6 +188,13 @@ export function linksBetween(left: readonly NodeId[], right: readonly NodeId[]):
 /** Every link of the cluster, both directions. */
 export function allLinks(nodes: readonly NodeId[]): Link[] {
   return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+/** The name of a kill's `graceMs`, for `--without`. */
+export const GRACEFUL_STOP = 'graceful-stop';
+
+export function stopsGracefully(fault: Fault): fault is Extract<Fault, { kind: 'kill' }> & { graceMs: number } {
+  return fault.kind === 'kill' && fault.graceMs !== undefined;
 }
 
 export function stallsThread(fault: Fault): boolean {

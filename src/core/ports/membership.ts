@@ -36,4 +36,13 @@ export interface MembershipReply extends ProbeResult {
    * or `remove` with `staysLearner`.
    */
   readonly postponed?: true;
+  /**
+   * For a refusal of `remove` or `add`: by the system's documentation, it is justified only if too few members are
+   * healthy. It is then a violation if it lasts for {@link LONGEST_REFUSAL_MS} while nodes are down, although a majority
+   * runs even without this node. Default: any fault excuses a refusal.
+   */
+  readonly needsOnlyQuorum?: boolean;
 }
+
+/** It leaves a leader the time to notice a broken connection, and then to watch the new one for some seconds. */
+export const LONGEST_REFUSAL_MS = 12_000;

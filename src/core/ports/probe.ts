@@ -16,8 +16,21 @@ export interface ProbeResult {
    * nothing, the fault does not count as evidence.
    */
   readonly hits?: readonly Hit[] | undefined;
+  /** Only for a graceful stop: the nodes that did not exit in time, and got SIGKILL. */
+  readonly forced?: readonly NodeId[] | undefined;
+  /** Only for a change of members: the long series of replies with `needsOnlyQuorum`. */
+  readonly refusals?: readonly Refusals[] | undefined;
   /** Only for twins: the traitors whose twin had ended by itself. An injection has started it again. */
   readonly endedTwins?: readonly NodeId[] | undefined;
+}
+
+/** A period in which one leader refused every request to remove or add a node. */
+export interface Refusals {
+  readonly leader: NodeId;
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+  /** That of the last reply. */
+  readonly detail: string;
 }
 
 export interface Hit {

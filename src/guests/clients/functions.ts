@@ -39,6 +39,7 @@ export type OfClients = {
   afterStart(via: number, node: NodeId): Promise<void>;
   transferLeadership(via: number, leader: NodeId, target: NodeId): Promise<ProbeResult>;
   changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
+  runMaintenance(via: number, node: NodeId, action: string): Promise<ProbeResult>;
   slowApply(via: number, node: NodeId, delayMs: number): Promise<SlowApplyReply>;
   stateDigest(via: number, node: NodeId, index: number | undefined): Promise<StateDigests | undefined>;
 };

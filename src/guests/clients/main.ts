@@ -103,6 +103,8 @@ const functions: OfClients = {
     (system as Required<System>).transferLeadership(requestsOf(via), leader, target, address),
   changeMembership: (via, leader, change) =>
     (system as Required<System>).changeMembership(requestsOf(via), leader, change, address),
+  runMaintenance: (via, node, action) =>
+    (system as Required<System>).runMaintenance(requestsOf(via), node, action, address),
   slowApply: (via, node, delayMs) => (system as Required<System>).slowApply(requestsOf(via), node, delayMs, address),
   stateDigest: (via, node, index) =>
     (system as Required<System>).stateDigest(requestsOf(via), node, index ?? undefined, address),

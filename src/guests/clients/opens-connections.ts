@@ -33,7 +33,9 @@ export async function opensConnections(system: System, options: unknown): Promis
   if (system.usesOnlyRequests) return false;
   if (system.lacksClient && system.lacksStatus && !system.setUp && !system.afterStart) return false;
   const { image, guest, runsInContainer } = nodeTraitsOf(system);
-  const askers = (['status', 'transferLeadership', 'changeMembership', 'slowApply', 'stateDigest'] as const)
+  const askers = (
+    ['status', 'transferLeadership', 'changeMembership', 'runMaintenance', 'slowApply', 'stateDigest'] as const
+  )
     .filter((name) => !isInProgram(system, name) && !(name === 'status' && system.lacksStatus))
     .map((name) => system[name]);
   const takesAddress = askers.some((each) => (each?.length ?? 0) > 3);

@@ -48,6 +48,10 @@ function remote(system: System, adapter: Adapter): System {
       const clients = processOf(address);
       return clients.call('changeMembership', clients.via(requests), leader, change);
     },
+    runMaintenance(requests, node, action, address) {
+      const clients = processOf(address);
+      return clients.call('runMaintenance', clients.via(requests), node, action);
+    },
     slowApply(requests, node, delayMs, address) {
       const clients = processOf(address);
       return clients.call('slowApply', clients.via(requests), node, delayMs);

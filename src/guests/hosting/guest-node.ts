@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { isSdkNotice, sdkVariables, stopFaultsVariable } from '../../backends/assertions/sdk-files.js';
-import type { Situation } from '../../backends/crashes/rule.js';
+import { isCleanStop, type Situation } from '../../backends/crashes/rule.js';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
 import { type Backup, SimNode, type Stall } from '../../backends/sim/node.js';
@@ -290,6 +290,7 @@ export class GuestNode extends SimNode {
       disk: !wasFaultMet ? undefined : isDamaged ? 'damaged' : faults.full > 0 ? 'full' : undefined,
       sinceFailedCallUs: hit && this.cluster.world.nowUs - hit.timeUs,
       member: this.member,
+      isStopping: this.process?.isStopping === true,
       hasAnswered: this.hasServed,
       ...(this.restarts.mayBeJob && { isCompanion: true, hasAnswered: true }),
     };
@@ -361,6 +362,10 @@ export class GuestNode extends SimNode {
     return this.disk.damagedBy(this.disk.system.flipBit(pattern, this.random.fork(`bit ${this.incarnation}`)));
   }
 
+  terminate(): void {
+    if (!this.process?.terminate()) this.kill();
+  }
+
   stop(): void {
     this.kill();
   }
@@ -404,9 +409,11 @@ export class GuestNode extends SimNode {
     this.outputs?.stderr.finish();
     const code = ending.kind === 'exited' ? ending.code : undefined;
     let excuse: Excuse | undefined;
-    if (this.restarts.isDone(code)) this.kill();
+    const { isStopping } = this.situation();
+    if (isStopping ? isCleanStop(ending) : this.restarts.isDone(code)) this.kill();
     else ({ excuse } = this.crashes.ended(ending, () => this.kill(), this.restarts.situationOf(code)));
     if (failingCall && hasMetError && excuse === 'bad-disk') failingCall.hasStoppedNode = true;
+    if (isStopping) return;
     const pauseUs = this.restarts.pauseAfter(code, excuse);
     if (pauseUs === undefined) return;
     if (excuse !== 'restarted') {

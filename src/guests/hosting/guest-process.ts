@@ -91,6 +91,8 @@ export class GuestProcess implements Machine {
   /** Undefined before the first turn, and after a kill. */
   guest: Guest | undefined;
   private readonly startsAtUs: Micros;
+  /** Whether it has got SIGTERM. */
+  isStopping = false;
   private hasEnded = false;
   private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
   /** What the next turn does to spawned programs. */
@@ -238,6 +240,16 @@ export class GuestProcess implements Machine {
   stall(points: number | undefined): void {
     this.guest?.stall?.(points);
     this.time.wake();
+  }
+
+  /** Sends SIGTERM. False if no code could handle that, so that the signal just kills it. */
+  terminate(): boolean {
+    if (this.hasEnded) return true;
+    if (!this.guest?.terminate || this.kernel.isIdle) return false;
+    this.isStopping = true;
+    this.guest.terminate();
+    this.time.wake();
+    return true;
   }
 
   kill(): void {

@@ -13,13 +13,16 @@ export interface Connection {
 /** What has happened to stdin, a listener, a stream or a sync. `id` names which. */
 export type Event = { readonly id: number } & (
   | { readonly kind: 'accepted'; readonly connection: Connection }
-  | { readonly kind: 'writable' | 'synced' }
+  | { readonly kind: 'writable' | 'synced' | 'signalled' }
   /** Empty `bytes` mean that the other side has closed the stream. */
   | { readonly kind: 'read'; readonly bytes: Uint8Array }
   | { readonly kind: 'failed'; readonly errno: Errno }
 );
 
 export const STDIN = 0;
+
+/** The id of the event that delivers SIGTERM. */
+export const SIGTERM = -1;
 
 /** The most bytes that one read of stdin or a stream returns, as in Node. */
 const CHUNK_BYTES = 64 * 1024;

@@ -1,7 +1,7 @@
 import { SystemError } from '../../core/ports/system-error.js';
 import type { Guest, Halt, Machine } from '../guest.js';
 import { type Limits, outgrew } from '../limits.js';
-import { Calls } from './calls.js';
+import { Calls, SIGTERM } from './calls.js';
 import type { Code } from './code.js';
 import { framesIn } from './node/stacks.js';
 import type { Answer, Request, Start } from './worker/messages.js';
@@ -13,6 +13,7 @@ export class ScriptProcess implements Guest {
   takeWorker: (code: Code, limits: Limits) => ScriptWorker = ScriptWorker.take;
   private readonly calls: Calls;
   private worker: ScriptWorker | undefined;
+  private hasSignal = false;
   private waits: Extract<Request, { kind: 'wait' }> | undefined;
 
   /** @param sources the paths of the program's own files, the main module first */
@@ -25,7 +26,13 @@ export class ScriptProcess implements Guest {
     this.calls = new Calls(machine);
   }
 
+  terminate(): void {
+    this.hasSignal = true;
+  }
+
   turn(): Halt {
+    // No listener can run while the process blocks in a read of stdin.
+    if (this.hasSignal && this.waits?.onlyInput) return { kind: 'exited', code: 143 };
     const answer = this.worker ? this.wake() : this.start();
     const { thread } = this.worker as ScriptWorker;
     if (answer === undefined) return { kind: 'waits', untilUs: this.waits?.untilUs };
@@ -65,6 +72,8 @@ export class ScriptProcess implements Guest {
   private wake(): Answer | undefined {
     const { untilUs, onlyInput } = this.waits ?? {};
     const events = this.calls.poll(onlyInput);
+    if (this.hasSignal) events.push({ id: SIGTERM, kind: 'signalled' });
+    this.hasSignal = false;
     const isDue = untilUs !== undefined && untilUs <= this.machine.nowUs();
     return events.length > 0 || isDue ? { value: events } : undefined;
   }

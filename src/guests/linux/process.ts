@@ -131,6 +131,10 @@ export class NativeProcess implements Guest {
     };
   }
 
+  terminate(): void {
+    this.supervisor.wire.send('terminate');
+  }
+
   stall(points: number | undefined): void {
     this.supervisor.wire.send('stall', { points: points ?? -1 });
     if (points === undefined) this.heldThread = undefined;

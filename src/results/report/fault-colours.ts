@@ -35,6 +35,7 @@ const COLOUR_OF_KIND = {
   'disk-error': 'disk',
   'slow-apply': 'disk',
   reset: 'packet',
+  maintenance: 'transfer',
 } as const satisfies Record<FaultKind, FaultColour>;
 
 /** What the legend says of each colour. */
@@ -43,7 +44,7 @@ export const FAULT_COLOUR_MEANINGS: Readonly<Record<FaultColour, string>> = {
   process: 'crash, pause or power failure',
   clock: 'clock fault',
   packet: 'delay, loss, duplication or reordering of messages',
-  transfer: 'leadership transfer',
+  transfer: 'leadership transfer or maintenance',
   membership: 'member removal',
   upgrade: 'version or option change',
   traitor: 'Byzantine fault',

@@ -14,7 +14,8 @@ const nth = z.number().int().min(1);
 const timeUs = z.number().int().nonnegative();
 
 const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
-  z.object({ kind: z.enum(['kill', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
+  z.object({ kind: z.literal('kill'), nodes, graceMs: milliseconds.optional() }),
+  z.object({ kind: z.enum(['disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
   z.object({
     kind: z.literal('power'),
     nodes,
@@ -44,6 +45,7 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('clock-rate'), nodes, rate: z.number().positive() }),
   z.object({ kind: z.literal('transfer-leadership'), nodes: z.tuple([z.string()]) }),
   z.object({ kind: z.literal('remove-member'), nodes, wipe: z.boolean(), staysAt: z.enum(CHANGE_STAGES).optional() }),
+  z.object({ kind: z.literal('maintenance'), nodes, action: z.string() }),
   z.object({ kind: z.literal('upgrade'), nodes, options: z.record(z.string(), z.unknown()) }),
   z.object({ kind: z.literal('byzantine'), nodes, behaviour: z.enum(TREASONS), against: z.array(z.string()) }),
   z.object({ kind: z.literal('cut'), links, breaksAfterMs: milliseconds.optional() }),

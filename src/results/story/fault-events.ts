@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, type Link, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, type Link, stallsThread, stopsGracefully } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { lockOf } from '../../core/ports/function-names.js';
 import { describeEntry, shortName } from '../../core/ports/functions.js';
@@ -31,9 +31,16 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
     const damage = event.phase === 'inject' ? explainBacklog(fault) + explainBreaks(fault) : '';
     const doubt = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
     const breaks = (fault.kind === 'cut' && probe.hits) || [];
-    return text === undefined ? [] : [...breaks, { timeUs: beganUs, text: text + damage + doubt }];
+    return text === undefined
+      ? []
+      : [...breaks, { timeUs: beganUs, text: text + damage + doubt }, ...forcedEnds(event)];
   });
   return [...twinEvents(twins), ...others];
+}
+
+function forcedEnds({ fault, probe: { forced }, timeUs }: FaultEvent): StoryEvent[] {
+  if (!forced || !stopsGracefully(fault)) return [];
+  return [{ timeUs, text: `${doing(forced, 'is', 'are')} killed after the grace period of ${lasting(fault.graceMs)}` }];
 }
 
 function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): string | undefined {
@@ -67,6 +74,7 @@ function wordsFor(fault: Fault): Words {
   const restart = they('restarts', 'restart');
   switch (fault.kind) {
     case 'kill':
+      if (fault.graceMs !== undefined) return [`${they('is', 'are')} told to shut down (SIGTERM)`, restart];
       return [`${they('is', 'are')} killed`, restart];
     case 'power':
       return [`${they('loses', 'lose')} power`, restart];
@@ -106,6 +114,8 @@ function wordsFor(fault: Fault): Words {
       return [`the leader is asked to transfer leadership to ${who}`, undefined];
     case 'remove-member':
       return memberWords(fault);
+    case 'maintenance':
+      return [`${they('is', 'are')} asked to run the maintenance action \`${fault.action}\``, undefined];
     case 'upgrade':
       return [`${restart} with ${describeOptions(fault.options)}`, `${restart} with the former options`];
     case 'late-requests':

@@ -10,7 +10,7 @@ import { isStackLine, readLogLine, tellLogLine } from '../../core/kernel/log-lin
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Link, nodesOf } from '../../core/ports/faults.js';
+import { type Link, nodesOf, stopsGracefully } from '../../core/ports/faults.js';
 import { FILE_VERBS, isFileOperation } from '../../core/ports/file-operations.js';
 import { provenAtUs } from '../verdict/findings.js';
 import { LossWords } from '../words/describe-disk-loss.js';
@@ -79,7 +79,7 @@ export class GuestStory {
     if (!hasTrait(fault.kind, 'kills')) return;
     for (const node of nodesOf(fault)) {
       const isTold = event.at?.node === node && isFileOperation(event.at.function);
-      const step = isTold ? undefined : this.latestSteps.get(node);
+      const step = isTold || stopsGracefully(fault) ? undefined : this.latestSteps.get(node);
       this.crashes.push({ timeUs, node, ...(step && timeUs - step.timeUs <= SOON_US && { step }) });
     }
   };

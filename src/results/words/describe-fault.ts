@@ -13,6 +13,7 @@ export function describeFault(fault: Fault, copied?: ReadonlySet<string>): strin
     case 'pause':
       return `${fault.oneThread ? 'one thread of ' : ''}${fault.nodes.join(' ')}`;
     case 'kill':
+      return `${fault.nodes.join(' ')}${fault.graceMs === undefined ? '' : ', with SIGTERM'}`;
     case 'disk-full':
     case 'disk-unreadable':
     case 'bit-flip':
@@ -35,6 +36,8 @@ export function describeFault(fault: Fault, copied?: ReadonlySet<string>): strin
       return `to ${fault.nodes[0]}`;
     case 'remove-member':
       return `${fault.nodes.join(' ')}${fault.staysAt ? `, held at ${fault.staysAt}` : ''}${fault.wipe ? ', to return without data' : ''}`;
+    case 'maintenance':
+      return `${fault.nodes.join(' ')}: ${fault.action}`;
     case 'upgrade':
       return `${fault.nodes.join(' ')} to ${describeOptions(fault.options)}`;
     case 'byzantine': {

@@ -15,6 +15,7 @@ import type { Workload } from '../../core/contracts/workload.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { testCommands } from '../commands/workload.js';
@@ -302,4 +303,12 @@ export function hasGuests(run: { readonly system: string; readonly backend: stri
 export function isBuiltInNemesis(name: string, { nemeses }: Catalogue): boolean {
   const nemesis = nemeses.get(name);
   return nemesis !== undefined && originOf(nemesis) === 'assay';
+}
+
+/** The nemeses that campaigns try one by one. Assay's own with only optional faults play just in drawn scenarios. */
+export function usualNemeses({ nemeses }: Catalogue): Nemesis[] {
+  const isOptional = (nemesis: Nemesis): boolean =>
+    originOf(nemesis) === 'assay' &&
+    nemesis.needs(nemesis.options.parse({})).every((kind) => hasTrait(kind, 'optional'));
+  return [...nemeses.values()].filter((nemesis) => !isOptional(nemesis));
 }

@@ -9,7 +9,7 @@ import type { MembershipReply } from '../../core/ports/membership.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import { type ClientProcess, OPERATOR } from './client-process.js';
 
-/** For a status, and for a change of the members or the leader. */
+/** For a status, and for any other request. */
 const TIMEOUT_MS = { status: 1000, change: 5000 } as const;
 
 /** Other fields are passed on, as from an adapter's `status`. */
@@ -80,6 +80,9 @@ export class ProgramOperator implements Operator {
 
   readonly transferLeadership: Operator['transferLeadership'] = async (_requests, leader, target, _address, prepared) =>
     replyOf(`transfer to ${target}`, await this.ask(leader, { f: 'transferLeadership', key: target }, prepared));
+
+  readonly runMaintenance: Operator['runMaintenance'] = async (_requests, node, action, _address, prepared) =>
+    replyOf(action, await this.ask(node, { f: 'runMaintenance', key: node, value: action }, prepared));
 
   /** @param schema of a successful answer's value. Any other value is a failure of the program. */
   private ask(node: NodeId, operation: Operation, prepared: unknown, schema?: z.ZodType): Promise<Outcome> {

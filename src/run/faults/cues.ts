@@ -15,10 +15,11 @@ import { MessageOrders, orderOption } from './message-orders.js';
  * - `between`: a guest has synced one change, and begun the next before it has sent a message.
  * - `hold`: a node may have stored half of a held thread's work. It has synced while that thread kept it from answering, or
  *   has written a snapshot at the release.
+ * - `stall`: a thread of a node has been paused.
  * - `join`: a removed node runs again, and has sent one of its first messages. It may be no member yet.
  * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
  */
-export const CUES = ['ack', 'message', 'disk', 'between', 'hold', 'join', 'rare'] as const;
+export const CUES = ['ack', 'message', 'disk', 'between', 'hold', 'stall', 'join', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
 
 /** The cues that only guests give. */
@@ -97,6 +98,10 @@ export class Cues {
   answered(node: NodeId): void {
     this.endBurst(node);
     this.acknowledged(node);
+  }
+
+  stalled(node: NodeId | undefined): void {
+    this.give('stall', node);
   }
 
   joining(node: NodeId): void {

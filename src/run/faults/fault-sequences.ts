@@ -7,7 +7,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Entered } from '../../core/ports/functions.js';
+import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
 import type { Election } from '../audit/successors.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { type Aim, FILE_WAIT_MS } from './aim.js';
@@ -58,6 +60,9 @@ const EVIDENCE_MS = 15_000;
 /** How long a step with `after=leader` waits, as a multiple of the time for a few elections. */
 const LEADER_PATIENCE = 3;
 
+/** How long nodes stay down for a change of members. A correct system may refuse the change until they are back. */
+const CHANGE_MS = LONGEST_REFUSAL_MS + 2000;
+
 /** A step of a sequence whose faults have been injected. */
 interface Played {
   /** Whether the step's duration has passed. Healing may take much longer. */
@@ -65,6 +70,8 @@ interface Played {
   /** For a step with `until=end`: set when it is this step's turn to be healed. */
   mayEnd: boolean;
   readonly waitsForEnd: boolean;
+  readonly changesMembers: boolean;
+  readonly kills: boolean;
   /** For a step with `until=next`: lets its duration begin. */
   handOver: () => void;
   healed: Promise<void>;
@@ -230,11 +237,14 @@ export class FaultSequences {
     let isHealed = false;
     const watch = async (): Promise<void> => {
       await this.until(() => isHealed || played.every(({ waitsForEnd, isReleased }) => waitsForEnd || isReleased));
-      if ((await this.until(() => isHealed, recoveryMs + startTimeoutMs / 4)) || signal.aborted) return;
+      const isChange =
+        played.some((step) => step.changesMembers && !step.waitsForEnd) && lasting.every((step) => step.kills);
+      if ((await this.until(() => isHealed, isChange ? CHANGE_MS : recoveryMs + startTimeoutMs / 4)) || signal.aborted)
+        return;
       note('a node does not come back under the faults with until=end, so these end early');
       for (const step of lasting) step.mayEnd = true;
       await Promise.all(lasting.map(({ healed }) => healed));
-      if (victim === undefined || isHealed) return;
+      if (victim === undefined || isHealed || isChange) return;
       await this.injector.heal(await this.injector.inject(SECOND_START, { kind: 'kill', nodes: [victim] }));
     };
     const healed = Promise.all(healing(played)).finally(() => {
@@ -256,6 +266,7 @@ export class FaultSequences {
       available,
       leaderless,
       leastMembers: step.leastMembers,
+      maintenanceActions: step.maintenanceActions,
       ...aim,
       ...this.injector.faulty.known,
       ...(upgrade && { upgrade, needsOldNode }),
@@ -287,6 +298,8 @@ export class FaultSequences {
       isReleased: false,
       mayEnd: false,
       waitsForEnd: step.until === 'end',
+      changesMembers: step.kinds.includes('remove-member'),
+      kills: step.kinds.every((kind) => hasTrait(kind, 'kills')),
       handOver: () => {},
       healed: Promise.resolve(),
     };

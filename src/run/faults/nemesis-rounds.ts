@@ -5,7 +5,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Entered } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
@@ -60,7 +60,7 @@ const COURTESY_MS = 30_000;
 const SKIPPED_CUES_PER_NODE = 4;
 
 /** The most skips of cues that are few. A burst of disk steps has about three gaps, and no hold or join should be missed. */
-const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, hold: 0, join: JOIN_MESSAGES - 1 };
+const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, hold: 0, stall: 0, join: JOIN_MESSAGES - 1 };
 
 /**
  * How many times to draw a round in search of one that the backend can inject. After that, the nemesis counts as having
@@ -140,6 +140,7 @@ export class NemesisRounds {
       leaderless,
       isLast,
       leastMembers: planned.leastMembers,
+      maintenanceActions: planned.maintenanceActions,
       ...this.injector.faulty.known,
       ...(cued?.node !== undefined && { cued: cued.node }),
       ...(upgrade && { upgrade, needsOldNode }),
@@ -237,6 +238,7 @@ export class NemesisRounds {
     hold?: () => Promise<void>,
     entered?: Entered,
   ): Promise<void> {
+    if (episode.oneByOne) return this.playOneByOne(planned, episode.faults, holdUs, hold, entered);
     const { majorityFirst, beforeHeal, meetings } = this.context;
     const injected: ActiveFault[] = [];
     majorityFirst?.beginRound(planned);
@@ -253,6 +255,7 @@ export class NemesisRounds {
         );
         if (hasTrait(fault.kind, 'needs-leader')) await this.healWhileWaiting(injection, injected, holdUs);
         injected.push(await injection);
+        if (stallsThread(fault)) this.context.cues.stalled(entered?.node ?? nodesOf(fault)[0]);
       }
       const lastsUs = meets ? Math.max(holdUs, meetings.leastSideUs) : holdUs;
       if (hold) await hold();
@@ -262,6 +265,30 @@ export class NemesisRounds {
     } finally {
       await (majorityFirst ?? this.injector).healAll(injected);
     }
+  }
+
+  /** Plays a round with {@link Episode.oneByOne}. Like an operator, it stops if a node does not come back. */
+  private async playOneByOne(
+    planned: PlannedNemesis,
+    faults: readonly Fault[],
+    holdUs: Micros,
+    hold?: () => Promise<void>,
+    entered?: Entered,
+  ): Promise<void> {
+    const { clock, signal } = this.context;
+    const { injector } = this;
+    for (const [index, fault] of faults.entries()) {
+      while (injector.isBlocked(fault) && !signal.aborted) await sleep(clock, usFromMs(RETRY_MS));
+      const at = index === 0 ? entered : undefined;
+      if (index === faults.length - 1) return this.playRound(planned, { faults: [fault] }, holdUs, hold, at);
+      requireDeclared(planned, fault);
+      const active = await injector.inject(planned.nemesis.name, fault, at);
+      await injector.hold(holdUs);
+      await injector.heal(active);
+      await injector.hold(holdUs);
+      if (injector.hasLostNode || signal.aborted) break;
+    }
+    await hold?.();
   }
 
   /** Injects the faults of a round that has a {@link Episode.meeting}, and keeps `injected` up to date with the active ones. */

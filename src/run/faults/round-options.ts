@@ -23,7 +23,7 @@ export const ROUND_OPTIONS = {
     .enum(['none', ...CUES])
     .default('none')
     .describe(
-      'the trigger: inject each fault right after a node acknowledges an update (ack), sends a new type of message (message), uses its disk (disk), moves from one synced write to the next (between), stores data around a thread pause (hold), begins to rejoin the cluster (join), or sends messages in a rare order (rare)',
+      'the trigger: inject each fault right after a node acknowledges an update (ack), sends a new type of message (message), uses its disk (disk), moves from one synced write to the next (between), stores data around a thread pause (hold), has a thread paused (stall), begins to rejoin the cluster (join), or sends messages in a rare order (rare)',
     ),
   order: z
     .string()

@@ -22,6 +22,7 @@ import {
   forSize,
   hasThreads,
   NO_FUNCTIONS,
+  NO_THREADS,
   ownCauses,
   supportedKinds,
   supportOf,
@@ -68,6 +69,8 @@ export interface PlannedNemesis {
   readonly needsOldNode: boolean;
   /** The system's `leastMembers`. */
   readonly leastMembers?: number | undefined;
+  /** The system's `maintenanceActions`. */
+  readonly maintenanceActions?: readonly string[] | undefined;
   /** Name and options as the user gave them, for the run's record. */
   readonly spec: RunOptions['nemeses'][number];
 }
@@ -121,7 +124,7 @@ export function planNemesis(
   const timing = timingOf(nemesis, options as RoundOptions);
   const { episode, cue, order, after, until, rounds = episode && 1 } = timing;
   requireEnding(nemesis, options, timing);
-  requireCue(nemesis, timing, place);
+  requireCue(nemesis, timing, place, abilities);
   const upgrade = planUpgrade(nemesis, options, place);
   requireStep(nemesis, options, timing);
   const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place);
@@ -144,6 +147,7 @@ export function planNemesis(
     upgrade,
     needsOldNode: place.system.upgrades?.keepsMembers !== undefined,
     leastMembers: place.system.leastMembers,
+    maintenanceActions: place.system.maintenanceActions,
     kinds,
     leftOut,
     spec: { name, options: asWritten(schema, given) },
@@ -229,10 +233,17 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
   return option in options.shape && option !== 'interval' && option !== 'duration';
 }
 
-function requireCue({ name }: Nemesis, { cue, order }: Timing, { run, traits, system }: UpgradedRun): void {
+function requireCue(
+  { name }: Nemesis,
+  { cue, order }: Timing,
+  { run, traits, system }: UpgradedRun,
+  abilities: Abilities,
+): void {
   const cannot = `nemesis ${name} cannot wait for cue=${cue}`;
   if (cue && (DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits))
     throw new AssayError('unsupported', `${cannot}: ${NO_FILES}`, 'Try cue=ack.');
+  if (cue === 'stall' && !hasThreads(abilities))
+    throw new AssayError('unsupported', `${cannot}: ${NO_THREADS}`, 'Try cue=ack.');
   if (cue && cue !== 'ack' && !traits.seesMessages) {
     const message = `${cannot}: backend ${run.backend} does not read the nodes' messages`;
     throw new AssayError('unsupported', message, 'Try cue=ack, or --backend sim.');

@@ -1,4 +1,5 @@
 import type { Abilities } from '../../core/contracts/system.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { breaksEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
@@ -68,6 +69,10 @@ export function requirePlayable(
     }
     if (fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities)) {
       throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${NO_THREADS}`, 'Remove it.');
+    }
+    if (fault.kind === 'maintenance' && !ability.actions?.includes(fault.action)) {
+      const message = `${which} has the action "${fault.action}", which the adapter does not name`;
+      throw new AssayError('bad-argument', message, didYouMean(fault.action, ability.actions ?? []));
     }
     if (fault.kind === 'byzantine') requireBehaviour(fault.behaviour, abilities, which);
     if (at && parseFileOperation(at.function))

@@ -1,6 +1,7 @@
 import type { MembershipChange, MembershipReply, NodeId, Requests } from 'assay/plugin';
 import { errorOf } from './api.js';
 import { type EtcdMember, listMembers, peerUrl } from './members.js';
+import { reportedVersion } from './status.js';
 
 /** The request timeout. It allows time for a commit, because etcd answers only after it has committed the change. */
 const TIMEOUT_MS = 5000;
@@ -83,7 +84,15 @@ async function send(
   const path = `/v3/cluster/member/${action}`;
   const reply = await requests.request(leader, { method: 'POST', path, body, timeoutMs: TIMEOUT_MS });
   if (reply.kind !== 'answered') return { confirmed: false, detail: `${leader}, asked to ${wish}: ${reply.error}` };
-  return reply.status === 200
-    ? { confirmed: true, detail: `${leader} did ${wish}` }
-    : { confirmed: false, detail: `${leader} refused to ${wish}: ${errorOf(reply.status, reply.body)}` };
+  if (reply.status === 200) return { confirmed: true, detail: `${leader} did ${wish}` };
+  const error = errorOf(reply.status, reply.body);
+  const needsOnlyQuorum =
+    error.includes('unhealthy cluster') && (action === 'remove' || addsWithQuorum(requests, leader));
+  return { confirmed: false, needsOnlyQuorum, detail: `${leader} refused to ${wish}: ${error}` };
+}
+
+/** Older series add a member only if all voters are connected. In 3.6, that counts as a bug, which 3.6.11 has fixed. */
+function addsWithQuorum(requests: Requests, leader: NodeId): boolean {
+  const [major = 0, minor = 0] = reportedVersion(requests, leader)?.split('.').map(Number) ?? [];
+  return major > 3 || minor >= 6;
 }

@@ -41,6 +41,7 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   // node ids.
   known.set(header.member_id, node);
   for (const { ID, name } of members) if (nodes.includes(name)) known.set(ID, name);
+  versions.set(requests, { ...versions.get(requests), [node]: version });
   const leaderNode = known.get(leader);
   return {
     up: true,
@@ -50,4 +51,11 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
     ...(raftIndex !== undefined && { commitIndex: raftIndex }),
     ...(version !== undefined && { version }),
   };
+}
+
+const versions = new WeakMap<Requests, Readonly<Record<NodeId, string | undefined>>>();
+
+/** The version in the node's latest status. */
+export function reportedVersion(requests: Requests, node: NodeId): string | undefined {
+  return versions.get(requests)?.[node];
 }

@@ -24,6 +24,10 @@ export const administration: Administration<unknown> = {
     const files = { '/assay/data/joined': answer.fields.id ?? '' };
     return { confirmed: true, detail: `${leader} ${staysJoint ? 'began to remove' : DONE[change]} ${node}`, files };
   },
+  async runMaintenance(requests, node, action) {
+    const answer = await ask(requests, node, { type: 'maintain', action });
+    return answer.type === 'ok' ? { confirmed: true, detail: 'done' } : { confirmed: false, detail: `${answer.error}` };
+  },
   async slowApply(requests, node, delayMs) {
     const answer = await ask(requests, node, { type: 'slow_apply', delay_ms: delayMs });
     return answer.type === 'ok'

@@ -36,6 +36,11 @@ export async function transferLeadership(requests: Requests, leader: NodeId, tar
   return order(requests, leader, `transfer ${id}`, `make way for ${target}`);
 }
 
+export async function runMaintenance(requests: Requests, node: NodeId, action: string): Promise<ProbeResult> {
+  const answer = await ask(requests, node, action);
+  return { confirmed: isOk(answer), detail: answer };
+}
+
 /** The latest member on that node. */
 function listedId({ voters, learners }: Report, node: NodeId): number | undefined {
   const ids = [...voters.flat(), ...learners].filter((id) => nodeOf(id) === node);

@@ -7,6 +7,7 @@ const face = process.argv.at(-1);
 const folder = face === 'server' ? '/assay/data' : '.';
 
 function obey(hex) {
+  if (hex.startsWith('T')) return process.on('SIGTERM', () => obey(hex.slice(1)));
   const [end, ...lines] = Buffer.from(hex, 'hex').toString().split('\n');
   try {
     if (face !== 'lock-step' && lines[0] !== 'idle') {

@@ -5,7 +5,28 @@
 #include <string.h>
 #include <unistd.h>
 
+static void obey(const char *hex);
+
+#ifndef __wasi__
+#include <signal.h>
+
+static char *last_order;
+
+static void obey_last(int signal) {
+  (void)signal;
+  obey(last_order);
+}
+#endif
+
 static void obey(const char *hex) {
+#ifndef __wasi__
+  // Such an order waits for SIGTERM.
+  if (hex[0] == 'T') {
+    last_order = strdup(hex + 1);
+    signal(SIGTERM, obey_last);
+    return;
+  }
+#endif
   static char order[8192];
   size_t length = 0;
   for (unsigned byte; sscanf(hex + 2 * length, "%2x", &byte) == 1;) order[length++] = (char)byte;

@@ -43,6 +43,22 @@ function holdsIn(events: readonly RunEvent[]) {
 }
 
 describe.skipIf(await lacksSupervisor())('a race', () => {
+  inTurn(it)('meets a fault with cue=stall while its thread is paused', async () => {
+    const nemeses = [
+      { name: 'kill', options: { target: 'one', signal: 'term', cue: 'stall', interval: '1ms', duration: '100ms' } },
+    ];
+    const options = runOf(
+      await release('races', '-fno-inline'),
+      'cas',
+      { at: 'compare_and_set#lock2', rounds: '1' },
+      { nemeses },
+    );
+    const [stall, stop] = (await played(options, undefined, catalogue)).events.flatMap((event) =>
+      event.kind === 'fault' && event.phase === 'inject' ? event : [],
+    );
+    expect(stop?.beganUs).toBe((stall?.timeUs ?? 0) + 1);
+  });
+
   inTurn(it)(
     'gets a rival for the held key, which is then only read, and its schedule makes the same calls',
     async () => {

@@ -40,6 +40,7 @@ const SOURCES: Readonly<Record<FaultKind, readonly [nemesis: string, system?: st
   'bit-flip': ['disk:kind=bit-flip'],
   'disk-error': ['disk:kind=sync-error'],
   'slow-apply': ['disk:kind=slow-apply', 'slowed'],
+  maintenance: ['maintenance', 'slowed'],
   'clock-jump': ['clock:kind=jump'],
   'clock-rate': ['clock:kind=rate'],
   'transfer-leadership': ['transfer'],
@@ -55,9 +56,18 @@ const SOURCES: Readonly<Record<FaultKind, readonly [nemesis: string, system?: st
 };
 
 describe('the schedule of a simulated run', () => {
-  // The references have no connections, and no adapter that can ask for a slow state machine.
+  // The references have no connections, and no adapter that can ask for a slow state machine or for maintenance.
   const slowApply = async () => ({ confirmed: true, detail: 'it agrees' });
-  const added = [defineSystem(REGISTERS), { ...find('system', 'raft', catalogue.systems), name: 'slowed', slowApply }];
+  const added = [
+    defineSystem(REGISTERS),
+    {
+      ...find('system', 'raft', catalogue.systems),
+      name: 'slowed',
+      slowApply,
+      maintenanceActions: ['snapshot'],
+      runMaintenance: slowApply,
+    },
+  ];
   const systems = new Map([...catalogue.systems, ...added.map((system) => [system.name, system] as const)]);
 
   async function eventsOf(options: RunOptions): Promise<RunEvent[]> {

@@ -75,6 +75,7 @@ describe("changes of etcd's members", () => {
     };
     expect(await changeMembers(requests, 'n1', { change: 'remove', node: 'n2' })).toEqual({
       confirmed: false,
+      needsOnlyQuorum: true,
       detail: 'n1 refused to remove n2: etcdserver: unhealthy cluster',
     });
   });

@@ -2,6 +2,9 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { type Micros, msFromUs } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
+import { isCleanStop } from '../../crashes/rule.js';
+import { exitsWithin } from '../../graceful-stop.js';
 import { oneAtATime } from '../../one-at-a-time.js';
 import type { Engine } from '../engine/engine.js';
 
@@ -48,6 +51,8 @@ export class ServerProcess {
   releases = 0;
   /** When each start was requested, by the harness's wall clock. */
   readonly startsMs: number[] = [];
+  /** When each fault sent SIGTERM, by the same clock. */
+  private readonly signalsMs: number[] = [];
   /** Called after each start. */
   onStart: (() => void) | undefined;
   /** Holds of the faults in force. The server runs again when the last one is released. */
@@ -83,7 +88,7 @@ export class ServerProcess {
 
   /** Whether any fault holds the process in this state. */
   isHeld(hold: Hold): boolean {
-    return [...this.holds.values()].includes(hold);
+    return [...this.holds.values()].includes(hold) || (hold === 'down' && this.isAlive && this.wasTerminated());
   }
 
   /** Adds a hold and waits until the process is in the state that all holds require together. */
@@ -104,6 +109,22 @@ export class ServerProcess {
     });
     await this.reachWantedState();
     return { token, result };
+  }
+
+  /** Holds the process down, after it has had SIGTERM and `graceMs` to exit. The result is whether it did. */
+  holdGracefully(clock: Clock, graceMs: number): Promise<{ token: symbol; result: boolean }> {
+    return this.holdAfter('down', async () => {
+      if ((await this.checkState()) === 'stopped') return true;
+      this.signalsMs.push(Date.now());
+      await this.order('signal', (container) => container.kill({ signal: 'SIGTERM' }));
+      return exitsWithin(clock, graceMs, async () => !this.isStopping && (await this.checkState()) !== 'stopped');
+    });
+  }
+
+  /** Whether a fault had sent SIGTERM to the process of that time. Default: now. */
+  wasTerminated(atMs = Number.POSITIVE_INFINITY): boolean {
+    const startedMs = this.startsMs.findLast((startMs) => startMs <= atMs) ?? 0;
+    return this.signalsMs.some((signalMs) => startedMs < signalMs && signalMs <= atMs);
   }
 
   async release(token: symbol): Promise<void> {
@@ -224,7 +245,7 @@ export class ServerProcess {
     // After a kill request, only SIGKILL's exit code counts as requested. Any other code means that the process crashed
     // before the signal arrived.
     const wasRequested = this.endRequest === 'stop' || (this.endRequest === 'kill' && KILLED_CODES.has(end.exitCode));
-    if (wasRequested) return state;
+    if (wasRequested || (this.wasTerminated() && isCleanStop({ kind: 'exited', code: end.exitCode }))) return state;
     this.hasCrashed = !this.mayEnd;
     const pauseUs = await this.onUnexpectedExit(end);
     if (pauseUs === undefined) return state;

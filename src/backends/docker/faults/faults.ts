@@ -8,6 +8,7 @@ import { injected } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { scriptedPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
+import { runMaintenance } from '../../maintenance.js';
 import { Removal } from '../../membership.js';
 import { serverOf } from '../server.js';
 import { summarize } from './injected.js';
@@ -117,6 +118,8 @@ export class DockerFaults implements Faults {
         return await changeEach(fault.nodes, this.options.clocks, (clock) => clock.skew(fault.rate));
       case 'transfer-leadership':
         return injected(await transferLeadership(this.options.leader, fault.nodes[0]), async () => NOTHING_TO_UNDO);
+      case 'maintenance':
+        return injected(await runMaintenance(this.options.leader, fault), async () => NOTHING_TO_UNDO);
       case 'remove-member':
         return await this.removeMembers(fault);
       case 'upgrade':

@@ -2,9 +2,10 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { lookUp } from '../../../core/kernel/maps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { msFromUs } from '../../../core/kernel/units.js';
-import type { Fault, InjectedFault } from '../../../core/ports/faults.js';
+import { type Fault, type InjectedFault, stopsGracefully } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { injected } from '../../active-fault.js';
+import { withForced } from '../../graceful-stop.js';
 import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { summarize } from './injected.js';
@@ -41,12 +42,23 @@ export class ProcessFaults {
   constructor(private readonly options: ProcessFaultsOptions) {}
 
   async inject(fault: ProcessFault): Promise<InjectedFault> {
-    const tokens = await Promise.all(fault.nodes.map((id) => this.hold(fault.kind, id)));
+    const forced: NodeId[] = [];
+    const hold = (id: NodeId) =>
+      stopsGracefully(fault) ? this.stop(id, fault.graceMs, forced) : this.hold(fault.kind, id);
+    const tokens = await Promise.all(fault.nodes.map(hold));
     const probe = summarize(await Promise.all(fault.nodes.map((id) => this.probeHeld(fault.kind, id))));
-    return injected(probe, async () => {
+    return injected(withForced(probe, forced), async () => {
       await Promise.all(fault.nodes.map((id, index) => this.release(id, tokens[index])));
       return summarize(await Promise.all(fault.nodes.map((id) => this.probeReleased(id))));
     });
+  }
+
+  /** @param forced gets the node if it needs SIGKILL */
+  private async stop(id: NodeId, graceMs: number, forced: NodeId[]): Promise<symbol> {
+    const { token, result: hasExited } = await this.node(id).process.holdGracefully(this.options.clock, graceMs);
+    this.options.onDown(id);
+    if (!hasExited) forced.push(id);
+    return token;
   }
 
   private async hold(kind: ProcessFault['kind'], id: NodeId): Promise<symbol> {

@@ -37,7 +37,10 @@ export class ProcessFaults implements Faults {
       case 'late-requests':
         return this.ports.late.inject(fault);
       case 'kill':
-        return this.onEach(fault.nodes, { begin: (machine) => machine.kill(), undo: (machine) => machine.revive() });
+        return this.onEach(fault.nodes, {
+          begin: (machine) => machine.kill(fault.graceMs),
+          undo: (machine) => machine.revive(),
+        });
       case 'pause':
         return this.onEach(fault.nodes, {
           begin: (machine) => machine.pause(),
@@ -62,7 +65,9 @@ export class ProcessFaults implements Faults {
     const machines = nodes.flatMap((node) => this.ports.machines.get(node) ?? []);
     const onAll = async (act: Act): Promise<ProbeResult> => {
       const probes = await Promise.all(machines.map(act));
+      const forced = probes.flatMap((probe) => probe.forced ?? []);
       return {
+        ...(forced.length > 0 && { forced }),
         confirmed: probes.length > 0 && probes.every((probe) => probe.confirmed),
         detail: probes.map(({ detail }, index) => `${machines[index]?.id}: ${detail}`).join('; '),
       };

@@ -10,6 +10,7 @@ import { type ActiveFault, injected } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { scriptedPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
+import { runMaintenance } from '../../maintenance.js';
 import { disturbLinks } from '../../network/link-faults.js';
 import type { LinkNetwork } from '../../network/network.js';
 import type { SimNode } from '../node.js';
@@ -23,7 +24,7 @@ import { failOneCall } from './disk-error.js';
 import { fillDisks, flipBits, hideFiles, slowDisks } from './disk-faults.js';
 import { Machines } from './machines.js';
 import { letLeave, removeMembers } from './member.js';
-import { killNodes, losePower, pauseNodes } from './process-faults.js';
+import { killNodes, losePower, pauseNodes, stopNodes } from './process-faults.js';
 import { slowStateMachines } from './slow-apply.js';
 import { stallThreads } from './stall.js';
 import { splitNodes } from './twin-faults.js';
@@ -69,6 +70,7 @@ export class SimFaults implements Faults {
     const { resets, twins } = this.population;
     switch (fault.kind) {
       case 'kill':
+        if (fault.graceMs !== undefined) return stopNodes(machines, fault.nodes, fault.graceMs);
         return killNodes(machines, fault.nodes);
       case 'power':
         return losePower(machines, fault.nodes, fault.damage, losses);
@@ -95,6 +97,8 @@ export class SimFaults implements Faults {
         const [target] = fault.nodes;
         return { confirm: () => transferLeadership(this.leader, target), undo: () => Promise.resolve(NOTHING_TO_UNDO) };
       }
+      case 'maintenance':
+        return { confirm: () => runMaintenance(this.leader, fault), undo: () => Promise.resolve(NOTHING_TO_UNDO) };
       case 'remove-member':
         return removeMembers(machines, this.leader, fault);
       case 'upgrade':

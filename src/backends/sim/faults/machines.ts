@@ -80,7 +80,9 @@ export class Machines {
       this.of(ids).map(async (machine) => ({ id: machine.node.id, ...(await probe(machine)) })),
     );
     const hits = results.flatMap((each) => each.hits ?? []);
+    const refusals = results.flatMap((each) => each.refusals ?? []);
     return {
+      ...(refusals.length > 0 && { refusals }),
       ...(results.some((each) => each.hits) && { hits }),
       confirmed: results.length > 0 && results.every(({ confirmed }) => confirmed),
       detail: results.map(({ id, detail }) => `${id}: ${detail}`).join('; '),

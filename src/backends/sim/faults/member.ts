@@ -16,7 +16,11 @@ export function removeMembers(
   const { nodes: ids } = fault;
   const removals = new Map(ids.map((id) => [id, new Removal(leader, memberOf(machines, id), fault)]));
   const each = (act: (removal: Removal | undefined) => Promise<ProbeResult> | undefined) =>
-    machines.probe(ids, async ({ node }) => (await act(removals.get(node.id))) ?? { confirmed: false, detail: '' });
+    machines.probe(ids, async ({ node }) => {
+      const removal = removals.get(node.id);
+      const probe = (await act(removal)) ?? { confirmed: false, detail: '' };
+      return { ...probe, refusals: removal?.takeRefusals() };
+    });
   return {
     confirm: () => each((removal) => removal?.confirm()),
     undo: (onJoining) => each((removal) => removal?.undo(onJoining)),

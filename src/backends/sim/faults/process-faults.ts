@@ -5,6 +5,7 @@ import type { AimedLosses } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
+import { exitsWithin, withForced } from '../../graceful-stop.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 
@@ -21,6 +22,25 @@ export function killNodes(machines: Machines, ids: readonly NodeId[]): ActiveFau
     node.kill();
     return '';
   });
+}
+
+/** Sends SIGTERM, and kills the processes that are left after `graceMs`. */
+export function stopNodes(machines: Machines, ids: readonly NodeId[], graceMs: number): ActiveFault {
+  const down = takeDown(machines, ids, (node) => {
+    node.terminate();
+    return '';
+  });
+  const confirm = async (): Promise<ProbeResult> => {
+    const running = () => machines.of(ids).flatMap(({ node }) => (node.alive ? node : []));
+    await exitsWithin(machines.clock, graceMs, () => running().length > 0);
+    const forced = running();
+    for (const node of forced) node.kill();
+    return withForced(
+      await down.confirm(),
+      forced.map(({ id }) => id),
+    );
+  };
+  return { ...down, confirm };
 }
 
 export function losePower(

@@ -116,6 +116,7 @@ export const byzantine = named('byzantine');
 export const clock = named('clock');
 export const disk = named('disk');
 export const kill = named('kill');
+export const maintenance = named('maintenance');
 export const membership = named('membership');
 export const packet = named('packet');
 export const partition = named('partition');

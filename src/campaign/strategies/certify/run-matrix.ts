@@ -4,7 +4,7 @@ import type { Abilities, System } from '../../../core/contracts/system.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, originOf, traitsOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { workloadsFor } from '../../../run/plan/plan-run.js';
 import { ownCauses, supportOf } from '../../../run/plan/unsupported-faults.js';
 import { acceptedBy } from '../../drawing/option-space.js';
@@ -48,7 +48,7 @@ export function matrixOf(
   const workloads = offeredWorkloads(system, catalogue, chosen).filter(
     (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
   );
-  const nemeses = [...catalogue.nemeses.values()].map((nemesis) => ({
+  const nemeses = usualNemeses(catalogue).map((nemesis) => ({
     name: nemesis.name,
     options: pace === 'waiting' ? forSlowNodes(nemesis) : areGuests(system, traits) ? forGuests(nemesis) : {},
     ...supportOf(nemesis, nemesis.options.parse({}), abilities),

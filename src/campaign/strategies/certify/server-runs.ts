@@ -6,7 +6,7 @@ import type { Random } from '../../../core/kernel/random.js';
 import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, originOf } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
 import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
@@ -125,7 +125,7 @@ function runsOfWorkload(
     return hasTransactions || some.length === 0 ? [fast] : some;
   }
 
-  const able = [...catalogue.nemeses.values()]
+  const able = usualNemeses(catalogue)
     .map((nemesis) => ({ nemesis, ...supportOf(nemesis, nemesis.options.parse({}), abilities) }))
     .filter((each) => each.kinds.length > 0);
   const runsEach = effort.eachNemesis && (place === 0 || !workload.onlyTogether);

@@ -123,6 +123,10 @@ function requireConsistent(system: System, place: Place): void {
   if (asker && system.lacksStatus) {
     throw place.error(`has \`${asker}\`, but no \`status\``, 'Add `status`: Assay needs it to find the leader.');
   }
+  if (system.maintenanceActions?.length && !system.runMaintenance) {
+    const wayOut = 'Add that function, or list it in the `answers` of the client program.';
+    throw place.error('has `maintenanceActions`, but no `runMaintenance`', wayOut);
+  }
   requireVariedOptions(system, place);
 }
 

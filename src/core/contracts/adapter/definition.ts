@@ -76,7 +76,7 @@ interface WrittenLimits<Options> extends EitherWay<Omit<Limits<Options>, 'mayFai
   readonly mayFailUnder?: ByOptions<Options, WrittenWeaknesses>;
 }
 
-type Actions = 'setUp' | 'afterStart' | 'transferLeadership' | 'changeMembership' | 'slowApply';
+type Actions = 'setUp' | 'afterStart' | 'transferLeadership' | 'changeMembership' | 'runMaintenance' | 'slowApply';
 type WrittenAdministration<Options, Prepared> = EitherWayBut<Administration<Options, Prepared>, Actions, Options>;
 type WrittenObservation<Options, Prepared> = EitherWayBut<
   Observation<Options, Prepared>,

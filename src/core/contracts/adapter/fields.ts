@@ -122,6 +122,8 @@ export const GROUPS = {
     afterStart: CODE,
     transferLeadership: CODE,
     changeMembership: CODE,
+    maintenanceActions: { ...value(TEXTS), mayBeOwn: true },
+    runMaintenance: { ...CODE, mayBeOwn: true },
     slowApply: CODE,
     returnsEmpty: value(FLAG),
     leastMembers: value(SIZE),

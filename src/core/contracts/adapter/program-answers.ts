@@ -20,6 +20,8 @@ const FORWARDING: Required<Pick<System, ProgramAnswer>> = {
     operatorAt(address)?.status(requests, node, nodes, address, prepared) ?? { up: false },
   changeMembership: async (requests, leader, change, address, prepared) =>
     operatorAt(address)?.changeMembership(requests, leader, change, address, prepared) ?? NOT_STARTED,
+  runMaintenance: async (requests, node, action, address, prepared) =>
+    operatorAt(address)?.runMaintenance(requests, node, action, address, prepared) ?? NOT_STARTED,
   transferLeadership: async (requests, leader, target, address, prepared) =>
     operatorAt(address)?.transferLeadership(requests, leader, target, address, prepared) ?? NOT_STARTED,
 };

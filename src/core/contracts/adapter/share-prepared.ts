@@ -17,6 +17,8 @@ export function sharingPrepared(system: System): System {
       given.transferLeadership(requests, leader, target, address, prepared),
     changeMembership: (requests, leader, change, address) =>
       given.changeMembership(requests, leader, change, address, prepared),
+    runMaintenance: (requests, node, action, address) =>
+      given.runMaintenance(requests, node, action, address, prepared),
     slowApply: (requests, node, delayMs, address) => given.slowApply(requests, node, delayMs, address, prepared),
     stateDigest: (requests, node, index, address) => given.stateDigest(requests, node, index, address, prepared),
   };
@@ -31,6 +33,7 @@ export const ADAPTER_FUNCTIONS = [
   'afterStart',
   'transferLeadership',
   'changeMembership',
+  'runMaintenance',
   'slowApply',
   'stateDigest',
 ] as const;

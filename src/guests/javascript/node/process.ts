@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
 import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
-import { STDIN } from '../calls.js';
+import { SIGTERM, STDIN } from '../calls.js';
 import type { Loop } from './loop.js';
 import { refusal } from './refusals.js';
 import { Refused, type System } from './system.js';
@@ -15,7 +15,7 @@ const REFUSED = ['dlopen', 'execve', 'setuid', 'setgid', 'loadEnvFile'];
 /** Fixed values, because the real memory usage would differ from run to run. */
 const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 16 };
 
-/** The guest's `process` object. The platform is always Linux, and no signal ever arrives. */
+/** The guest's `process` object. The platform is always Linux, and only SIGTERM ever arrives. */
 export function createProcess(system: System, loop: Loop, main: string, builtin: (name: string) => unknown) {
   const { args, env } = system.start;
   const emitter = new EventEmitter();
@@ -92,6 +92,7 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
   );
   // Patch the real `process` too, because `util.parseArgs` uses it.
   real.argv = process.argv;
+  loop.handlers.set(SIGTERM, () => process.kill(PID));
   return process;
 }
 

@@ -53,6 +53,14 @@ static void spawn(const SpawnOrder *order) {
   forget_command();
 }
 
+static void terminate(void) {
+  if (ending.process <= 0 || ending.has_come) return;
+  kill(ending.process, SIGTERM);
+  announce_signal(NULL);
+  // A program may wait for the signal on a signalfd.
+  mark_change(OF_CHANNELS);
+}
+
 static void begin_turn(const TurnOrder *turn) {
   date_stores(turn->now_us * MICROSECOND);
   advance_to(turn->now_us * MICROSECOND);
@@ -108,6 +116,8 @@ static void carry_out(const Order *order) {
       return spawn(&order->spawn);
     case KILL_SPAWNED:
       return kill_spawned((int)order->kill_spawned.program);
+    case TERMINATE:
+      return terminate();
     case SOCKET_STATE:
       return update_socket(&order->socket_state);
     case SYNCED:

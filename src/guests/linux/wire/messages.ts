@@ -89,6 +89,8 @@ export const ORDERS = {
   spawn: { program: 'number', isInteractive: 'flag', file: 'text' },
   /** Also kills all that descends from it. */
   killSpawned: { program: 'number' },
+  /** Sends SIGTERM to the first process, as a container's init does. */
+  terminate: {},
   /** Also comes before an answer. */
   socketState: {
     socket: 'number',

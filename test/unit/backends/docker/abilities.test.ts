@@ -22,11 +22,12 @@ describe('the faults that Docker can inject', () => {
       'reorder',
       'late-requests',
       ...SURVIVABLE,
+      'maintenance',
     ]);
   });
 
   it('do not include traitors if the protocol only tolerates crashes', () => {
-    expect(unable(raft)).toEqual(['byzantine', 'duplicate', 'reorder', 'late-requests', ...SURVIVABLE]);
+    expect(unable(raft)).toEqual(['byzantine', 'duplicate', 'reorder', 'late-requests', ...SURVIVABLE, 'maintenance']);
     expect(abilitiesFor(raft).byzantine).toMatchObject({ reason: expect.stringContaining('cannot become traitors') });
   });
 

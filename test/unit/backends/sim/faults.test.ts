@@ -33,13 +33,14 @@ const EVERY_KIND: Readonly<Record<Fault['kind'], Fault>> = {
   reorder: { kind: 'reorder', links: n1n2, probability: 0.3, byMs: 20 },
   'late-requests': { kind: 'late-requests', nodes: ['n1'], probability: 0.3, byMs: 20 },
   'disk-error': { kind: 'disk-error', nodes: ['n1'], call: 'write', nth: 1, error: 'EIO' },
+  maintenance: { kind: 'maintenance', nodes: ['n1'], action: 'snapshot' },
   'slow-apply': { kind: 'slow-apply', nodes: ['n1'], byMs: 50 },
   reset: { kind: 'reset', links: n1n2, moment: 'send', nth: 1 },
 };
 
 describe('faults in the simulator', () => {
-  // Hosted nodes have no connections to reset.
-  it.each(FAULT_KINDS.filter((kind) => kind !== 'reset'))(
+  // Hosted nodes have no connections to reset, and no maintenance actions.
+  it.each(FAULT_KINDS.filter((kind) => kind !== 'reset' && kind !== 'maintenance'))(
     '%s is confirmed by a probe, and so is its undo',
     async (kind) => {
       const { cluster } = await startCluster(1, { system: witnesses });

@@ -311,6 +311,20 @@ describe('a client program with `answers`', () => {
     expect(stage.program.conclude()?.summary ?? '').not.toMatch(/did not answer|wrong/);
   });
 
+  it('runs maintenance actions', async () => {
+    const system = defineSystem({
+      ...zookeeper,
+      name: 'mine',
+      maintenanceActions: ['compact'],
+      client: { ...client, answers: ['runMaintenance'] },
+    });
+    const stage = await Stage.ready(system);
+    const reply = system.runMaintenance?.({} as never, 'n2', 'compact', stage.address);
+    stage.print('{"id":1,"type":"ok"}\n');
+    expect(JSON.parse(stage.input[0] ?? '')).toMatchObject({ f: 'runMaintenance', key: 'n2', value: 'compact' });
+    expect(await reply).toMatchObject({ confirmed: true });
+  });
+
   it('can give files to a joining node, or refuse the change', async () => {
     const stage = await Stage.ready(asking);
     const add = () =>

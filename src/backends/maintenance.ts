@@ -1,0 +1,38 @@
+import type { System } from '../core/contracts/system.js';
+import { messageOf } from '../core/kernel/errors.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { usFromMs } from '../core/kernel/units.js';
+import type { Ability, Fault } from '../core/ports/faults.js';
+import type { ProbeResult } from '../core/ports/probe.js';
+import { unable } from './ability.js';
+import type { LeaderPorts } from './ask-leader.js';
+import { PATIENCE_MS } from './patience.js';
+import { within } from './within.js';
+
+export function maintenanceAbility({ name, maintenanceActions: actions }: System): Ability {
+  return actions?.length ? { able: true, actions } : unable(`the adapter of ${name} names no \`maintenanceActions\``);
+}
+
+/** Asks each node once, because a correct node may decline. Confirmed if any node has complied. */
+export async function runMaintenance(
+  { system, requests, address, clock }: LeaderPorts,
+  { nodes, action }: Extract<Fault, { readonly kind: 'maintenance' }>,
+): Promise<ProbeResult> {
+  const ask = async (node: NodeId): Promise<ProbeResult> => {
+    try {
+      const reply = await system.runMaintenance?.(requests, node, action, address);
+      return reply ?? { confirmed: false, detail: '`runMaintenance` returned no { confirmed, detail }' };
+    } catch (error) {
+      return { confirmed: false, detail: messageOf(error) };
+    }
+  };
+  const late = (): ProbeResult => ({ confirmed: false, detail: 'no answer' });
+  const replies = await Promise.all(
+    nodes.map((node) => within(clock, usFromMs(PATIENCE_MS.maintenance), ask(node), late)),
+  );
+  return {
+    confirmed: replies.some(({ confirmed }) => confirmed),
+    accepted: true,
+    detail: replies.map(({ detail }, index) => `${nodes[index]}: ${detail}`).join('; '),
+  };
+}

@@ -1,0 +1,61 @@
+import { CUT_OFF } from './mixing.js';
+import { type DirectedSchedule, kill, maintenance, membership, partition, power, stall, times } from './notation.js';
+
+// What operators do to a cluster. In a sequence, `one` names the node that led at first, unless that is away.
+
+const BRIEFLY = { lastsMs: [20, 400], pausesMs: [20, 300] } as const;
+const AT_ONCE = { lastsMs: [1, 20], pausesMs: [1, 2] } as const;
+const TERM = { signal: 'term' } as const;
+
+const FALLS_BEHIND = partition(
+  { shape: 'isolate-one', after: 'calm', until: 'served' },
+  { lastsMs: [400, 1500], pausesMs: [100, 600], outrunsLog: true, mayStick: true },
+);
+
+const RARE_HOLDS = stall({ at: 'rare', rounds: '10' }, { lastsMs: [150, 400], pausesMs: [1, 2] });
+
+/** A shutdown runs code that no crash does, while the node's other work goes on. */
+export const GRACEFUL_STOPS: readonly DirectedSchedule[] = [
+  ...times(2, [kill({ ...TERM, rolling: 'true', after: 'calm' }, BRIEFLY)]),
+  [kill({ ...TERM, target: 'leader' }, { lastsMs: [20, 1500], pausesMs: [300, 1000] })],
+  [kill({ ...TERM, target: 'all', after: 'calm' }, BRIEFLY)],
+  // The node has entries that it cannot commit, or is catching up.
+  ...['fault', 'heal'].map((after) => [FALLS_BEHIND, kill({ ...TERM, target: 'one', after }, BRIEFLY)]),
+];
+
+export const MAINTENANCE: readonly DirectedSchedule[] = [
+  [maintenance({ target: 'all', rounds: '6' }, BRIEFLY), CUT_OFF],
+  [FALLS_BEHIND, maintenance({ action: 'all', target: 'all', after: 'heal' }, BRIEFLY)],
+  // An action may go on in the background, or leave files unsynced.
+  ...[kill, power].map((crash) => [
+    maintenance({ target: 'all', after: 'calm' }, AT_ONCE),
+    crash({ target: 'all', after: 'fault' }, { ...BRIEFLY, pausesMs: [1, 200] }),
+  ]),
+];
+
+/** An operator's request overtakes a paused thread, such as the one that installs a snapshot. */
+export const OVERTAKEN_THREADS: readonly DirectedSchedule[] = [
+  ...times(3, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
+  [
+    stall({ at: 'any', rounds: '10' }, { lastsMs: [50, 150], pausesMs: [10, 10] }),
+    maintenance({ cue: 'stall', rounds: '10' }, AT_ONCE),
+  ],
+  [
+    stall({ at: 'any' }, { lastsMs: [200, 1000], pausesMs: [10, 10] }),
+    kill({ ...TERM, target: 'one', cue: 'stall' }, AT_ONCE),
+  ],
+];
+
+/** Five nodes keep a quorum while one is down and another one leaves or joins. */
+export const CHANGES_WHILE_DOWN: readonly DirectedSchedule[] = ['remove', 'replace'].flatMap((change) => [
+  // The node stays down until the other one is a member again, or the cluster has long refused that.
+  [
+    membership({ change, after: 'calm' }, { lastsMs: [1500, 2500], pausesMs: [20, 300], nodes: 5 }),
+    kill({ target: 'one', after: 'fault', until: 'end' }, BRIEFLY),
+  ],
+  // It misses a removal, and perhaps the addition too.
+  [
+    kill({ target: 'one', after: 'calm' }, { lastsMs: [2000, 5000], pausesMs: [20, 300], nodes: 5, outrunsLog: true }),
+    membership({ change, after: 'fault' }, { lastsMs: [200, 3000], pausesMs: [20, 300] }),
+  ],
+]);

@@ -1,0 +1,29 @@
+import { beganUsOf, type FaultEvent } from '../../core/history/events.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
+import { stopsGracefully } from '../../core/ports/faults.js';
+
+/** Counts the processes that got SIGTERM, and those of them that then needed SIGKILL. */
+export class GracefulStops {
+  private all = 0;
+  private forced = 0;
+  private first: string | undefined;
+
+  observe(event: FaultEvent): void {
+    const { fault, phase, probe } = event;
+    if (phase !== 'inject' || !stopsGracefully(fault)) return;
+    this.all += fault.nodes.length;
+    if (!probe.forced) return;
+    this.forced += probe.forced.length;
+    const grace = formatDuration(usFromMs(fault.graceMs));
+    this.first ??= `${enumerated(probe.forced)} still ran ${grace} after the SIGTERM at ${showTime(beganUsOf(event))}`;
+  }
+
+  get warnings(): string[] {
+    return this.first ? [`${this.forced} of ${count(this.all, 'graceful stop')} needed SIGKILL: ${this.first}.`] : [];
+  }
+
+  get facts(): Record<string, number> {
+    return this.all > 0 ? { gracefulStops: this.all, forcedStops: this.forced } : {};
+  }
+}

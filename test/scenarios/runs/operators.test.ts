@@ -1,0 +1,123 @@
+import { runOptions } from 'assay';
+import { describe, expect, it } from 'vitest';
+import { milderThan, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
+import { evidence } from '../../../src/checkers/evidence/evidence.js';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { FaultEvent } from '../../../src/core/history/events.js';
+import { nodeIds } from '../../../src/core/kernel/ids.js';
+import { nodesOf } from '../../../src/core/ports/faults.js';
+import { scheduleSchema } from '../../../src/results/store/schedule.js';
+import { faultEvents } from '../../../src/results/story/fault-events.js';
+import { find, usualNemeses } from '../../../src/run/catalogue/catalogue.js';
+import { restInTurn } from '../../support/turns.js';
+import { CATALOGUE, played } from './played.js';
+
+const raft = find('system', 'raft', CATALOGUE.systems) as Required<System>;
+
+async function runWith(nemesis: string, fields: Partial<System> = {}, nodes = 3) {
+  const nemeses = parsePluginSpecs('nemesis', nemesis);
+  const options = runOptions({ system: 'raft', nodes, nemeses, seed: 1, timeLimitMs: 6000, rate: 20 });
+  const run = await played(options, undefined, { ...CATALOGUE, systems: new Map([['raft', { ...raft, ...fields }]]) });
+  const check = (name: string) => run.record.checks.find(({ checker }) => checker === name);
+  return { ...run, options, check, faults: run.events.filter((event) => event.kind === 'fault') };
+}
+
+describe('a graceful stop', () => {
+  const fault = { kind: 'kill', nodes: ['n1'], graceMs: 2000 } as const;
+
+  it('rolls through all nodes, one at a time, and so does its stored schedule', async () => {
+    const { faults, check, recorder, options } = await runWith(
+      'kill:signal=term,rolling=true,duration=800ms,interval=1s,rounds=1',
+    );
+    expect(faults.map(({ phase }) => phase).join()).toBe('inject,heal,inject,heal,inject,heal');
+    expect(new Set(faults.flatMap((event) => nodesOf(event.fault))).size).toBe(3);
+    expect(check('evidence')?.facts).toMatchObject({ gracefulStops: 3, forcedStops: 0 });
+    const scheduled = recorder.scheduled(options, { checker: 'crashes', rule: 'panic' });
+    const { events } = await played({ ...scheduled, schedule: scheduleSchema.parse(scheduled.schedule) });
+    expect(events.filter(({ kind }) => kind === 'fault')).toEqual(faults);
+  });
+
+  it('that needs SIGKILL is counted, and told in the story', () => {
+    const probe = { confirmed: true, detail: '', forced: ['n1'] };
+    const event: FaultEvent = {
+      kind: 'fault',
+      id: 1,
+      nemesis: 'kill',
+      phase: 'inject',
+      beganUs: 0,
+      timeUs: 2e6,
+      fault,
+      probe,
+    };
+    const checker = evidence({ nemeses: [], expectLeaderChange: false });
+    checker.observe(event);
+    expect(checker.conclude(1000)).toMatchObject({
+      summary: expect.stringContaining('1 of 1 graceful stop needed SIGKILL'),
+    });
+    expect(faultEvents([event]).map(({ text }) => text)).toEqual([
+      'n1 is told to shut down (SIGTERM)',
+      'n1 is killed after the grace period of 2.00 s',
+    ]);
+  });
+
+  it('shrinks to a plain kill', () => {
+    const plain = { kind: 'kill', nodes: ['n1'] } as const;
+    expect(milderThan(fault)).toEqual([plain]);
+    expect(strengthOf(plain)).toBeLessThan(strengthOf(fault));
+  });
+});
+
+describe('maintenance', () => {
+  const declining: Partial<System> = {
+    maintenanceActions: ['snapshot', 'compact'],
+    runMaintenance: (_, __, action) => Promise.reject(new Error(`no ${action}`)),
+  };
+  const OFTEN = 'maintenance:interval=1s,duration=10ms';
+
+  it('that every node declines makes a run unknown only if it has no other fault', async () => {
+    const alone = await runWith(OFTEN, declining);
+    expect(alone.check('evidence')?.verdict).toBe('unknown');
+    expect(alone.faults.map(({ probe }) => probe.detail.slice(4))).toEqual(
+      expect.arrayContaining(['no snapshot', 'no compact']),
+    );
+    const beside = await runWith(`${OFTEN},kill:target=leader,interval=1s`, declining);
+    expect(beside.check('evidence')).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringContaining('Not tested: maintenance'),
+    });
+  });
+
+  it('is refused without such an action', async () => {
+    await expect(runWith('maintenance')).rejects.toThrow('names no `maintenanceActions`');
+    await expect(runWith('maintenance:action=reload', declining)).rejects.toThrow('no maintenance action "reload"');
+  });
+
+  it('is not among the nemeses whose evidence a certification needs', () => {
+    const usual = usualNemeses(CATALOGUE).map(({ name }) => name);
+    expect([...CATALOGUE.nemeses.keys()].filter((name) => !usual.includes(name))).toEqual(['maintenance']);
+  });
+});
+
+describe('a leader that adds no member while a node is down', () => {
+  const STEPS =
+    'membership:change=remove,after=calm,interval=10ms,duration=2s,kill:target=one,after=fault,until=end,interval=10ms,duration=10ms';
+
+  restInTurn(it).each([
+    ['is wrong if a quorum would remain', 5, true, '', ['change-refused']],
+    ['may have that policy', 5, false, '', []],
+    ['is right if the new member would be needed for a quorum', 4, true, '', []],
+    ['is excused by a bad network', 5, true, ',packet:kind=delay,delay=5ms,after=fault,until=end,interval=10ms', []],
+  ] as const)('%s', async (_, nodes, needsOnlyQuorum, further, expected) => {
+    const changeMembership: System['changeMembership'] = async (requests, leader, change, address) => {
+      const all = nodeIds(nodes);
+      const statuses = await Promise.all(all.map((node) => raft.status(requests, node, all, address)));
+      if (statuses.some(({ up }) => !up)) return { confirmed: false, needsOnlyQuorum, detail: 'unhealthy' };
+      return raft.changeMembership(requests, leader, change, address);
+    };
+    const { check, faults } = await runWith(STEPS + further, { changeMembership }, nodes);
+    expect(faults.some(({ probe }) => probe.refusals)).toBe(needsOnlyQuorum);
+    expect(faults.every(({ probe }) => probe.confirmed)).toBe(true);
+    expect(check('membership')?.anomalies.map(({ kind }) => kind)).toEqual(expected);
+  });
+});
