@@ -214,7 +214,10 @@ class Loop {
     for await (const turn of strategy.turns(peek)) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
       const mayBegin = () =>
-        turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
+        turn !== 'wait' &&
+        turn.isReady?.() !== false &&
+        begun.length < ahead &&
+        (begun.length + 1) * runsPerTurn <= this.runsLeft;
       await this.until(() => begun.length === 0 || mayBegin());
       await this.confirmViolation();
       await this.shrinkUnless(() => this.budget.hasTime());
@@ -409,7 +412,6 @@ class Loop {
           if (code === 'no-space') this.errors.push(new AssayError(code, message, wayOut));
         }
         this.runsLeft -= runs.length;
-        turn.learn(runs);
         const neverTaken = neverTakenInAll([record.neverTaken, ...runs.map((run) => run.neverTaken)]);
         if (neverTaken) record.neverTaken = neverTaken;
         const fileOperations = sumOfFileOperations([record, ...runs].map((each) => each.fileOperations));
@@ -418,6 +420,7 @@ class Loop {
         if (functions) record.functions = functions;
         const assertions = joinTallies([record.assertions, ...runs.map((run) => run.assertions)]);
         if (assertions) record.assertions = assertions;
+        turn.learn(runs);
         record.wallMs = this.elapsedMs();
         if (runs.some(({ runId, exampleId }) => runId ?? exampleId) || Date.now() >= this.dueMs) this.write();
         this.timekeeper.tell();

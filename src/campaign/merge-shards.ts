@@ -17,6 +17,7 @@ import { knownFailuresText } from '../results/store/known-failures.js';
 import { readCampaign } from '../results/store/open-campaign.js';
 import { asWriteError, type ResultsStore } from '../results/store/results.js';
 import { SCHEDULE_FILE } from '../results/store/schedule-file.js';
+import { sumOfSources } from '../results/store/sources.js';
 import { sumOfTimes } from '../results/store/time-spent.js';
 import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { sameFailure } from '../results/verdict/failure.js';
@@ -109,6 +110,7 @@ export async function mergeShards(
     caveats: sumOfCaveats(parts.map(caveatsOf)),
     fileOperations: sumOfFileOperations(parts.map(({ fileOperations }) => fileOperations)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
+    ...(parts.some(({ sources }) => sources) && { sources: sumOfSources(parts.map(({ sources }) => sources)) }),
     assertions: joinTallies(parts.map(({ assertions }) => assertions)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),
     signs: parts.reduce<CampaignRecord['signs']>((sum, { signs }) => (signs ? addSigns(sum, signs) : sum), undefined),

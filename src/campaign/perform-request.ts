@@ -21,6 +21,7 @@ import { watchingBuild } from './certificate/current-build.js';
 import { readingOf, sightingsIn } from './keeping.js';
 import { CameTrueObserver } from './observers/came-true.js';
 import { courseObserver } from './observers/course.js';
+import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
 import type { Observer } from './observers/observer.js';
@@ -41,9 +42,6 @@ const OBSERVERS = {
 
 /** The limit on a run's events. A random run of Raft has about 5,000, and a long one ten times as many. */
 const MOST_EVENTS = 250_000;
-
-/** A drawn run plays episodes until they have cost this many times as much as its start. */
-const TIMES_START = 20;
 
 /** An example that took this long is stored from memory, without the logs that a second execution would write. */
 const COSTLY_EXAMPLE_MS = 2000;
@@ -78,9 +76,7 @@ async function performInFull(request: RunRequest, given: RequestEnvironment): Pr
     // After a known failure, a silent cluster may have a new one.
     endsAtViolation: endsEarly && (!request.goesOn || (!request.known && options.audits === true && 'if-silent')),
     mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
-    episodes: endsEarly
-      ? { timesStart: request.playsAllEpisodes ? Infinity : TIMES_START, toldChecks, leftMs }
-      : undefined,
+    episodes: endsEarly ? { toldChecks, leftMs } : undefined,
   };
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);
@@ -98,6 +94,7 @@ interface Performed extends TriedRun {
   readonly isKept: boolean;
   readonly observed: Partial<RunSummary>;
   readonly signs: SignsObserver;
+  readonly episodes: EpisodesObserver | undefined;
 }
 
 function inFull({ record, isKept }: Performed, limits: RunLimits): RunLimits | undefined {
@@ -121,6 +118,7 @@ async function performOnce(
   const repeating: Repeating = (work) => stopwatch.during('repeats', work);
   const functions = new FunctionsObserver();
   const signs = new SignsObserver();
+  const episodes = request.tellsYields ? new EpisodesObserver() : undefined;
   const cameTrue = observes === 'situations' ? new CameTrueObserver() : undefined;
   const onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs) => {
     functions.onFunctions?.(view, firstFaultUs);
@@ -136,11 +134,12 @@ async function performOnce(
   });
   const once = {
     ...given,
-    ...joinListeners(listeners, cameTrue),
+    ...joinListeners(listeners, cameTrue, episodes),
     // Tries repeat one schedule, so their coverage is not worth its cost.
     onFunctions: observes === 'course' ? observer?.onFunctions : onFunctions,
     onLog: signs.onLog,
     onEpisodeEnd,
+    onEpisodeBoundary: episodes?.onEpisodeBoundary,
     catalogue,
     needsOnlyVerdict,
     dropReplayableTrace: true,
@@ -162,18 +161,18 @@ async function performOnce(
       keeps: tellsAndKeeps,
       repeats,
     });
-    return { ...tried, isKept, observed: observedIn(tried.record), signs };
+    return { ...tried, isKept, observed: observedIn(tried.record), signs, episodes };
   }
   const record = await (replayable ? executeRun : performTrial)(options, environment);
   const reading = readingOf(record, request, signal.aborted);
   const isKept = keeps !== 'failed' || reading.isKept;
   const isStored = isKept || reading.isExample;
   if (!isStored) deleteResult(store, record.id);
-  return { record, isStored, isKept, observed: observedIn(record), signs };
+  return { record, isStored, isKept, observed: observedIn(record), signs, episodes };
 }
 
 function summaryOf(
-  { record, isStored, isKept, observed, signs }: Performed,
+  { record, isStored, isKept, observed, signs, episodes }: Performed,
   request: RunRequest,
   { signal, leftMs }: RequestEnvironment,
 ): RunSummary {
@@ -209,6 +208,13 @@ function summaryOf(
     ...apart,
     ...observed,
     ...(!isExcused && observes !== 'moments' && { signs: signs.conclude(record, failures[0]) }),
+    ...(episodes && {
+      yields: episodes.conclude(
+        record,
+        signs.firstUs(),
+        isExcused ? [] : [...failures, ...later.map(({ failure }) => failure)],
+      ),
+    }),
     caveats: caveatsOfRun(checks, example),
     ...(isStored && !isKept && { exampleId: runId }),
     ...(record.fileOperations && { fileOperations: record.fileOperations }),

@@ -61,8 +61,8 @@ export interface RunRequest {
    * `goesOn`. Default: false.
    */
   readonly endsEarly?: boolean | undefined;
-  /** Whether such a run plays all its episodes, however much they cost. Default: false. */
-  readonly playsAllEpisodes?: boolean | undefined;
+  /** Whether its summary has `yields`. Default: false. */
+  readonly tellsYields?: boolean | undefined;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
   /** The real time for a second execution, which the check `determinism` compares with the first. Default: none. */

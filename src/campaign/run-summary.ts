@@ -20,6 +20,7 @@ import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
 import { causeNameOf, leadOf } from '../results/verdict/findings.js';
 import { replayCommand, withOptions } from '../run/record/replay-command.js';
 import type { WatchedTry } from './changed/one-try.js';
+import type { Yields } from './observers/episodes.js';
 import type { Moment } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
 
@@ -56,6 +57,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly functions?: FunctionCoverage;
   readonly assertions?: readonly AssertionTally[] | undefined;
   readonly cameTrue?: readonly CameTrue[];
+  readonly yields?: Yields;
   readonly signs?: Partial<SignTallies>;
   readonly warned?: Warned;
   readonly moments?: readonly Moment[];

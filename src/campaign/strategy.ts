@@ -47,6 +47,8 @@ export type Peek = (request: RunRequest, onProgress?: (progress: Progress) => vo
 export interface Turn {
   /** The number by which turns are assigned to shards. If absent, the turn belongs to this shard. */
   readonly share?: number | undefined;
+  /** Whether `learn` has been called for the earlier turns that this one depends on. Default: true. */
+  readonly isReady?: (() => boolean) | undefined;
   /** Proposes the first run, and after each run the next one. Undefined ends the turn. */
   propose(before?: RunSummary): RunRequest | undefined | Promise<RunRequest | undefined>;
   /**

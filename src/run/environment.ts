@@ -32,6 +32,8 @@ interface RunObservers {
   readonly onDraw: (draw: Draw) => void;
   /** Receives the machine's lag and the events of the last phase. */
   readonly onLivenessEvent: (event: LivenessEvent) => void;
+  /** Called before the first episode and after each, with the nodes' system calls so far. */
+  readonly onEpisodeBoundary: (timeUs: Micros, systemCalls: number) => void;
   /** Called when the cluster has recovered from an episode and its audit, with the faults so far. */
   readonly onEpisodeEnd: (timeUs: Micros, faults: RunRecord['counts']['faults']) => void;
 }

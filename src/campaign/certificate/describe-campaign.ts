@@ -7,6 +7,7 @@ import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ALONE, STATUS_ALONE_MARK } from '../../results/verdict/status-alone.js';
 import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
+import { sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
 import { scopeOf } from './describe-options.js';
 import type { Certificate } from './schema.js';
@@ -38,6 +39,7 @@ export function factsOf(campaign: CampaignRecord, hasBackends = true) {
     // Parsing puts the fields in the order that they have when the record is read again.
     excused: caveatsSchema.optional().parse(campaign.caveats),
     coverage: reach && { reached: reach.classes.length - never.length, of: reach.classes.length, never },
+    sources: sourceRows(campaign),
     usersPlugins: campaign.usersPlugins,
     build: testedBuildSchema.optional().parse(campaign.build),
     ...scopeOf(campaign),

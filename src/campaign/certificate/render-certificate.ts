@@ -3,6 +3,7 @@ import { plainWords } from '../../core/kernel/plain-words.js';
 import { printable } from '../../core/kernel/printable.js';
 import { shortHash } from '../../core/kernel/program-hash.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
+import { SOURCES_HEADING, sourcesSection } from '../../results/report/campaign/sources-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
 import { renderPage } from '../../results/report/page/shell.js';
@@ -11,6 +12,7 @@ import { readableTime } from '../../results/report/page/verdict-banner.js';
 import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
+import { describeSource } from '../../results/words/describe-sources.js';
 import { optionRows, scopeLines, section, UNPROMISED, unpromisedLines } from './describe-options.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
@@ -35,6 +37,7 @@ export function renderCertificateText(certificate: Certificate): string {
     ...(certificate.excused?.counts.length
       ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
       : []),
+    ...section(SOURCES_HEADING, certificate.sources?.map(describeSource) ?? []),
     ...section('Not tested', notTested),
     ...section(
       BUILD,
@@ -88,7 +91,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
         grouped(confirmed),
         grouped(acknowledged),
       ]),
-    )}</section>${certificate.excused && caveatsSection(certificate.excused)}
+    )}</section>${sourcesSection(certificate.sources)}${certificate.excused && caveatsSection(certificate.excused)}
 ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}${certificate.build && html`<section id="build"><h2>${BUILD}</h2>${table(['Part', 'Hash'], buildRows(certificate))}</section>`}
 <section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
       (run) =>

@@ -99,6 +99,19 @@ export const certificateSchema = z
       .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
       .optional()
       .describe("Actions, outcomes and states in the nodes' traces. Absent for a system without traces."),
+    sources: z
+      .array(
+        z.object({
+          name: z.string(),
+          episodes: countSchema,
+          wallMs: countSchema.describe('Real time, added up over all threads.'),
+          newCoverage: countSchema.describe('Functions and kinds of log line that this source reached first.'),
+          finds: z.array(z.string()).describe('Failures that it found first.'),
+          neverTried: z.array(z.string()).describe('Its scenarios that no episode had.'),
+        }),
+      )
+      .optional()
+      .describe('Where the episodes came from. Only for a server in the simulator.'),
     usersPlugins: usersPluginsSchema.describe(
       "The systems, workloads and nemeses that the campaign loaded from the user's plugins.",
     ),

@@ -1,3 +1,4 @@
+import { within } from '../../core/kernel/bounds.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
@@ -8,21 +9,32 @@ type Nemesis = RunOptions['nemeses'][number];
 /** How an audit crashes the nodes. `unsynced` loses all that a power failure can, and `power` a random part. */
 export type AuditCrash = 'unsynced' | 'power' | 'kill' | 'none';
 
-/** An entry is repeated to make it more likely. Without a crash, damage in memory stays for the next episode. */
-const CRASHES: readonly AuditCrash[] = ['unsynced', 'unsynced', 'unsynced', 'power', 'kill', 'kill', 'none', 'none'];
+/** An entry is repeated to make it more likely. */
+const CRASHES: readonly AuditCrash[] = ['unsynced', 'unsynced', 'unsynced', 'power', 'kill', 'kill'];
 
-/** The further share of the episodes with several leaders that have no crash. */
-const SPARED = 0.6;
+/** A crash of all nodes costs as much as a start. On average, audits spend about `ofEpisode` of an episode on it. */
+const CRASH_SHARE = { ofEpisode: 0.25, from: 0.125, to: 0.4 } as const;
 
 /** A node that acknowledges before its sync is still syncing when a client hears of it. No timeout is so short. */
 const SLOW_DISK: Nemesis = { name: 'disk', options: { kind: 'slow', delay: '30ms', after: 'episode' } };
 
-export function drawAuditCrash(faults: readonly Nemesis[], random: Random): AuditCrash {
-  const crash = random.fork('audit').pick(CRASHES);
-  // Each of several leaders has been asked, and a crash would cost as much as all of them.
-  if (faults.some(({ options }) => options.after === 'leader') && random.fork('no crash').chance(SPARED)) return 'none';
+/**
+ * The share of the audits that crash all nodes. Without a crash, damage in memory stays for the next episode.
+ *
+ * @param startCost how many episodes cost as much as a start of the cluster
+ */
+export function crashShare(startCost = 0): number {
+  return within(CRASH_SHARE, CRASH_SHARE.ofEpisode / startCost);
+}
+
+export function drawAuditCrash(faults: readonly Nemesis[], startCost: number | undefined, random: Random): AuditCrash {
   // A race may have damaged a snapshot, which the next one replaces.
-  return crash === 'none' && faults.some(({ name, options }) => name === 'stall' && options.at) ? 'kill' : crash;
+  return random.chance((faults.some(isHold) ? 2 : 1) * crashShare(startCost)) ? random.pick(CRASHES) : 'none';
+}
+
+/** Whether the nemesis holds threads at functions. */
+export function isHold({ name, options }: Pick<Nemesis, 'name' | 'options'>): boolean {
+  return name === 'stall' && options.at !== undefined;
 }
 
 /** The nemeses that give this crash to the audit of an episode. Empty if the run cannot have it. */
@@ -58,7 +70,7 @@ export async function withBareQuorums(
 ): Promise<Nemesis[] | undefined> {
   const { target } = possible;
   const kept = faults.filter(({ options }) => options.cue !== 'hold');
-  const isGentle = ({ name, options }: Nemesis) => (name === 'stall' && options.at) || options.kind === 'delay';
+  const isGentle = (nemesis: Nemesis) => isHold(nemesis) || nemesis.options.kind === 'delay';
   if (run.nodes < 3 || !target.hasNoLeader(run) || !kept.every(isGentle)) return undefined;
   if (random?.chance(BARE.share) === false) return undefined;
   const prefersCut = target.limitsCrashes || random?.chance(BARE.ofKills) === false;

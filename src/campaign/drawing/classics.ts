@@ -3,7 +3,6 @@ import type { ClassicsState, HuntState } from '../../results/store/strategy-stat
 import type { Family } from './families.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
-  briefly,
   type DirectedSchedule,
   disk,
   kill,
@@ -16,7 +15,7 @@ import {
 } from './schedules/notation.js';
 import { SWEEP, SWEEP_AND_CRASH } from './schedules/races.js';
 import { PAUSE_CUT_RESUME } from './schedules/sequences.js';
-import { CLASSIC_SUCCESSIONS } from './schedules/successions.js';
+import { CLASSIC_SUCCESSION } from './schedules/successions.js';
 import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './schedules/twins.js';
 
 /** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
@@ -24,8 +23,6 @@ export interface Classic extends Pick<Family, 'name' | 'needs'> {
   /** It counts as played only if its run had a confirmed fault of one of these kinds. */
   readonly kinds: readonly FaultKind[];
   readonly schedules: readonly DirectedSchedule[];
-  /** For servers with episodes: in how many episodes each run plays it, by the run's number. */
-  readonly ofServers: Readonly<Record<number, number>>;
   /** The workload that shows its bugs best, if the system has it. Default: the system's main one. */
   readonly prefers?: string;
 }
@@ -36,32 +33,47 @@ const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
 const AT_WRITES = { ...AT_ONCE, outrunsLog: true } as const;
 const BEHIND = { lastsMs: [600, 1200], pausesMs: [100, 300], outrunsLog: true } as const;
 
-export const CUT_OFF_LEADER = classic('a cut-off leader', ['cut'], ['successor'], { 1: 1 }, [
-  [partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })],
-]);
+export const CUT_OFF_LEADER = classic(
+  'a cut-off leader',
+  ['cut'],
+  ['successor'],
+  [[partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })]],
+);
 
 /** Finds a missing sync. */
-export const POWER_OF_ALL = classic('a power failure of all nodes', ['power'], ['any-crashes'], { 1: 1 }, [
-  [power({ target: 'all', cue: 'ack', damage: 'unsynced' }, AFTER_ACK)],
-  [power({ target: 'all', cue: 'ack' }, AFTER_ACK)],
-]);
+export const POWER_OF_ALL = classic(
+  'a power failure of all nodes',
+  ['power'],
+  ['any-crashes'],
+  [
+    [power({ target: 'all', cue: 'ack', damage: 'unsynced' }, AFTER_ACK)],
+    [power({ target: 'all', cue: 'ack' }, AFTER_ACK)],
+  ],
+);
 
 /** Finds a missing flush, and a wrong recovery. */
-export const KILL_OF_ALL = classic('a kill of all nodes', ['kill'], ['any-crashes'], { 1: 1 }, [
-  [kill({ target: 'all', cue: 'ack' }, AFTER_ACK)],
-]);
+export const KILL_OF_ALL = classic(
+  'a kill of all nodes',
+  ['kill'],
+  ['any-crashes'],
+  [[kill({ target: 'all', cue: 'ack' }, AFTER_ACK)]],
+);
 
 /** Finds a stale read. */
-export const PAUSED_LEADER = classic('a paused leader', ['pause'], ['successor'], { 1: 1 }, [
-  twice(PAUSE_CUT_RESUME),
-  twice(PAUSE_CUT_RESUME.slice(0, 1)),
-]);
+export const PAUSED_LEADER = classic(
+  'a paused leader',
+  ['pause'],
+  ['successor'],
+  [twice(PAUSE_CUT_RESUME), twice(PAUSE_CUT_RESUME.slice(0, 1))],
+);
 
 /** Finds quorums that share no honest node. Servers get it in `twin-runs.ts`. */
-export const TWINNED_LEADER = classic('a leader with a twin', ['byzantine'], ['twins'], {}, [
-  [{ ...SPLIT_LEADER, rounds: 4 }],
-  [{ ...EQUIVOCATING_LEADER, rounds: 4 }],
-]);
+export const TWINNED_LEADER = classic(
+  'a leader with a twin',
+  ['byzantine'],
+  ['twins'],
+  [[{ ...SPLIT_LEADER, rounds: 4 }], [{ ...EQUIVOCATING_LEADER, rounds: 4 }]],
+);
 
 /** What every hunt plays first, in this order. */
 export const CLASSICS: readonly Classic[] = [
@@ -70,43 +82,69 @@ export const CLASSICS: readonly Classic[] = [
   KILL_OF_ALL,
   PAUSED_LEADER,
   // Snapshots that are taken, sent or installed wrongly.
-  classic('a node far behind', ['kill', 'cut'], ['successor'], { 2: 1 }, [
-    twice([kill({ target: 'one', ...UNTIL_SERVED }, BEHIND)]),
-    twice([partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND)]),
-  ]),
+  classic(
+    'a node far behind',
+    ['kill', 'cut'],
+    ['successor'],
+    [
+      twice([kill({ target: 'one', ...UNTIL_SERVED }, BEHIND)]),
+      twice([partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND)]),
+    ],
+  ),
   // Files that belong together, and are written apart.
-  classic('crashes between writes', ['kill', 'power'], [], { 2: 1, 4: 1 }, [
-    [kill({ target: 'one', cue: 'between' }, AT_WRITES), power({ target: 'one', cue: 'disk' }, AT_WRITES)],
-    [kill({ target: 'one', cue: 'between' }, AT_WRITES)],
-    [power({ target: 'one', cue: 'message' }, AT_WRITES)],
-  ]),
+  classic(
+    'crashes between writes',
+    ['kill', 'power'],
+    [],
+    [
+      [kill({ target: 'one', cue: 'between' }, AT_WRITES), power({ target: 'one', cue: 'disk' }, AT_WRITES)],
+      [kill({ target: 'one', cue: 'between' }, AT_WRITES)],
+      [power({ target: 'one', cue: 'message' }, AT_WRITES)],
+    ],
+  ),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  classic('held threads', ['pause'], ['program'], { 2: 1, 4: 3, 9: 1 }, [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
+  classic('held threads', ['pause'], ['program'], [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
-    ...classic('late messages', ['delay'], [], { 2: 1, 3: 2 }, [
-      [packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)],
-    ]),
+    ...classic(
+      'late messages',
+      ['delay'],
+      [],
+      [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]],
+    ),
     prefers: 'append',
   },
   // Entries that are overwritten, and return or count as committed.
-  classic('a leader with a minority', ['cut'], ['successor'], { 2: 1 }, [[MINORITY_LEADS]]),
+  classic('a leader with a minority', ['cut'], ['successor'], [[MINORITY_LEADS]]),
   // Wrong votes, logs that are matched wrongly, and commits that come too early.
-  classic('several leaders in a row', ['cut'], ['successor', 'episodes'], { 2: 1, 3: 2, 6: 1 }, CLASSIC_SUCCESSIONS),
+  classic('several leaders in a row', ['cut'], ['successor', 'episodes'], [CLASSIC_SUCCESSION]),
   // A forgotten vote.
-  classic('crashes in elections', ['cut'], ['successor'], { 2: 1 }, [
+  classic(
+    'crashes in elections',
+    ['cut'],
+    ['successor'],
     [
-      power({ target: 'one', cue: 'message' }, AT_ONCE),
-      partition({ shape: 'funnel' }, { lastsMs: [3000, 5000], pausesMs: [50, 300], rounds: 2 }),
+      [
+        power({ target: 'one', cue: 'message' }, AT_ONCE),
+        partition({ shape: 'funnel' }, { lastsMs: [3000, 5000], pausesMs: [50, 300], rounds: 2 }),
+      ],
     ],
-  ]),
-  classic('changes of members', ['remove-member'], ['leader'], { 2: 1 }, [
-    [membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })],
-  ]),
-  classic('failed writes', ['disk-error', 'disk-full'], [], { 2: 1 }, [
-    [disk({ kind: 'sync-error', nth: [1, 3] }, { lastsMs: [200, 600], pausesMs: [1, 300] })],
-    [disk({ kind: 'full' }, { lastsMs: [200, 1500], pausesMs: [20, 500] })],
-  ]),
+  ),
+  classic(
+    'changes of members',
+    ['remove-member'],
+    ['leader'],
+    [[membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })]],
+  ),
+  classic(
+    'failed writes',
+    ['disk-error', 'disk-full'],
+    [],
+    [
+      [disk({ kind: 'sync-error', nth: [1, 3] }, { lastsMs: [200, 600], pausesMs: [1, 300] })],
+      [disk({ kind: 'full' }, { lastsMs: [200, 1500], pausesMs: [20, 500] })],
+    ],
+  ),
 ];
 
 /** The classics of a hunt whose guests are to have traitors. */
@@ -126,18 +164,6 @@ export function mergeClassics(shards: readonly Pick<HuntState, 'classics'>[]): C
   return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...(completed && { completed }) };
 }
 
-/** The runs of a server that play each classic once, and briefly. */
-const OPENING_RUNS = 2;
-
-/** The classics that this run of a server plays, one for each episode. */
-export function classicsOfServer(run: number, possible: readonly Classic[]): Classic[] {
-  return possible.flatMap((each) =>
-    Array<Classic>(each.ofServers[run] ?? 0).fill(
-      run > OPENING_RUNS ? each : { ...each, schedules: each.schedules.map(briefly) },
-    ),
-  );
-}
-
 /** If the schedule shapes a run, its system keeps the defaults. */
 function withDefaults(schedule: DirectedSchedule): DirectedSchedule {
   return schedule.map((nemesis) => ({ ...nemesis, fixes: {} }));
@@ -147,8 +173,7 @@ function classic(
   name: string,
   kinds: Classic['kinds'],
   needs: Classic['needs'],
-  ofServers: Classic['ofServers'],
   schedules: Classic['schedules'],
 ): Classic {
-  return { name, kinds, needs, ofServers, schedules };
+  return { name, kinds, needs, schedules };
 }

@@ -6,7 +6,6 @@ import type { Calibration } from '../../results/store/calibration.js';
 import { type Catalogue, find, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { hasThreads } from '../../run/plan/unsupported-faults.js';
-import { inEpisodes } from './draw-episodes.js';
 import { exposed, exposingOutline } from './exposure.js';
 import type { Need } from './families.js';
 import type { PossibleRuns } from './possible-runs.js';
@@ -32,8 +31,6 @@ interface Manner {
   readonly outline?: typeof exposingOutline;
   /** Changes a fresh run before it is checked. */
   readonly finish?: typeof exposed;
-  /** Adds to a run that is known to be possible. */
-  readonly extend?: typeof inEpisodes;
 }
 
 const REFERENCE = ['reference', 'cheap-runs', 'promised-service'] as const;
@@ -50,11 +47,7 @@ export const MANNERS: Readonly<Record<ClusterKind, Manner>> = {
   // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
   processes: { scaleFor: waitingScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
   guests: { scaleFor: guestScale, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
-  simulatedServers: {
-    scaleFor: episodeScale,
-    meets: (possible) => [...ofGuests(possible), 'episodes'],
-    extend: inEpisodes,
-  },
+  simulatedServers: { scaleFor: episodeScale, meets: (possible) => [...ofGuests(possible), 'episodes'] },
   // Servers in real time, as in Docker.
   realServers: {
     scaleFor: serverScale,

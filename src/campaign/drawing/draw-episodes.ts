@@ -1,30 +1,26 @@
 import type { Workload } from '../../core/contracts/workload.js';
 import { within } from '../../core/kernel/bounds.js';
-import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { longEnough } from '../calibration/calibrate.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
-import { type AuditCrash, auditLike, drawAuditCrash, withBareQuorums } from './audits.js';
-import { drawChangeOfLeader } from './episode-loads.js';
-import type { Family } from './families.js';
-import type { Drawn } from './fresh-run.js';
+import { type AuditCrash, auditLike, isHold, withBareQuorums } from './audits.js';
+import { type Drawn, drawFaults, wishesOf } from './fresh-run.js';
 import { acceptedBy, asMs, between, msOf } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { electionMsOf, SERVER_TEMPOS } from './scales.js';
-import type { Wishes } from './schedules/notation.js';
-import { withRoomForFaults } from './telling-runs.js';
+import type { DirectedSchedule } from './schedules/notation.js';
 
 type Nemeses = RunOptions['nemeses'];
-
-/** How many episodes a run gets. It plays only as many as pay for its start. */
-const DRAWN_EPISODES = 48;
 
 /** The length of an episode, in elections. */
 const ELECTIONS = { from: 2, to: 4 } as const;
 
 /** The most rounds of one nemesis in an episode. Only restarts in quick succession reach it. */
 const MOST_ROUNDS = 8;
+
+/** The most rounds of a nemesis that restarts nodes. It gets `ofEpisode` if a start of all costs as much as an episode. */
+const RESTARTS = { ofEpisode: 3, from: 2, to: MOST_ROUNDS } as const;
 
 /** The longest fault and the longest pause, in elections. By then the cluster has reacted, and more time would pass idle. */
 const LONGEST = { fault: 1.7, pause: 0.4 } as const;
@@ -35,7 +31,7 @@ const LONGEST = { fault: 1.7, pause: 0.4 } as const;
  */
 const SPARSE = {
   perElection: 2.5,
-  outrunningLog: 12,
+  outrunningLog: 9,
   rates: { from: 0.5, to: 50 },
   clients: { from: 16, to: 22 },
 } as const;
@@ -49,184 +45,119 @@ const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
  */
 const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
-/**
- * Every second episode belongs to the families that are frequent. The others of this many `episodes` in a row have the
- * families of the first of them, and one of the `shares` of the others. So no fault dominates or excuses all episodes, and
- * some repeat one thing often enough to reach a deep state.
- */
-const CHAPTER = { episodes: 6, shares: [0, 0.2, 0.5] } as const;
-
-/**
- * A hold costs about a tenth of an episode. A drawn run gets so many to begin with, and so many more for each episode.
- * Without a leader there are no elections to compete with.
- */
-const HOLDS = { atFirst: 12, perEpisode: 3, withoutLeader: 8 } as const;
-
-/** The run of which a drawn one is a later episode. Its cluster is given. */
-export interface Within {
-  readonly run: RunOptions;
-  readonly grants: (wishes: Wishes) => boolean;
-}
-
 export interface Episode {
   readonly nemeses: Nemeses;
   /** The name of the classic that it plays. */
   readonly classic?: string | undefined;
 }
 
-interface Source {
-  readonly families: readonly Family[];
-  /** Whether each of them is a classic, and has one episode in its turn. Default: false. */
+interface Settings {
+  /** Whether the episodes are classics, which leave less to chance. Default: false. */
   readonly isScript?: boolean;
-  /** Draws a whole run from these families. Its nemeses are then cut down to an episode. */
-  readonly fresh: (random: Random, wanted: { families: readonly Family[]; within: Within }) => Promise<Drawn>;
-  readonly possible: PossibleRuns;
+  /** How many episodes cost as much as a start of the cluster. Default: 0. */
+  readonly startCost?: number | undefined;
 }
 
-/** How the episodes of one run are chosen. */
-interface Program {
-  readonly episodes: number;
-  /** Whether the load may be steady, and whether it must outrun a short log. */
-  readonly mayBeDense: boolean;
-  readonly outrunsLog: boolean;
-  readonly grants: Within['grants'];
-  /** The families from which this episode is drawn, after the earlier ones. If no schedule of a list is possible, the next counts. */
-  offered(earlier: readonly Drawn[]): (readonly Family[])[];
-  /** The most holds up to the end of the episode in this place. */
-  mostHolds(place: number): number;
-  crash(faults: Nemeses, random: Random): AuditCrash;
-  classicOf(episode: Drawn): string | undefined;
-}
+/** Draws the load and the episodes of one run. */
+export class EpisodeDrawer {
+  /** The run without faults. */
+  readonly run: RunOptions;
+  private readonly random: Random;
+  private readonly electionMs: number;
+  private readonly hasKeys: boolean;
+  private readonly isDense: boolean;
 
-function script(classics: readonly Family[]): Program {
-  return {
-    episodes: classics.length,
-    mayBeDense: false,
-    outrunsLog: true,
-    grants: () => true,
-    offered: ({ length }) => [classics.slice(length, length + 1)],
-    mostHolds: () => Infinity,
-    crash: () => 'unsynced',
-    classicOf: ({ families }) => families[0],
-  };
-}
+  /** @param first a run with the faults of the first episode. It gives the cluster and the workload. */
+  constructor(
+    private readonly first: Drawn,
+    private readonly possible: PossibleRuns,
+    private readonly settings: Settings = {},
+  ) {
+    const { target } = possible;
+    const { isScript } = settings;
+    const { heal: _, ...withoutHeal } = first.run;
+    const run = {
+      ...(first.run.nemeses.some(isHold) ? withoutHeal : first.run),
+      timeLimitMs: Math.round(target.scale.runMs.least),
+      nemeses: [],
+    };
+    const expectedMs = electionMsOf(target.timing ?? {}) * target.slowdownWith(run.systemOptions);
+    const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
+    this.random = new Random(run.seed).fork('episodes');
+    this.electionMs = within(SERVER_TEMPOS, expectedMs / WRITTEN_FOR_MS) * WRITTEN_FOR_MS;
+    this.hasKeys = fewKeys !== undefined;
+    // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
+    this.isDense = !fewKeys || (!isScript && this.random.fork('dense').chance(DENSE.share));
+    const perElection = isScript || first.hasTinyLimits ? SPARSE.outrunningLog : SPARSE.perElection;
+    const load = !this.isDense && {
+      rate: Math.round(10 * within(SPARSE.rates, (1000 * perElection) / this.electionMs)) / 10,
+      concurrency: Math.round(between(this.random.fork('clients'), SPARSE.clients)),
+      ...fewKeys,
+    };
+    this.run = longEnough({ ...run, ...load }, target.catalogue);
+  }
 
-async function chapters(first: Drawn, { families, possible }: Source, random: Random): Promise<Program> {
-  return {
-    episodes: DRAWN_EPISODES,
-    mayBeDense: true,
-    outrunsLog: first.hasTinyLimits === true,
-    grants: await grantsOf(first, possible),
-    offered(earlier) {
-      const place = earlier.length - (earlier.length % CHAPTER.episodes);
-      const opening = earlier[place];
-      const usual = opening ? familiesAfter(opening, families, place === 0 ? random : ownOf(place, random)) : families;
-      return earlier.length % 2 === 1 ? [families.filter(({ isFrequent }) => isFrequent), usual] : [usual];
-    },
-    mostHolds: (place) =>
-      HOLDS.atFirst + (possible.target.hasNoLeader(first.run) ? HOLDS.withoutLeader : HOLDS.perEpisode) * place,
-    crash: drawAuditCrash,
-    classicOf: () => undefined,
-  };
-}
+  /** Whether the run has what the schedule wishes for, as far as any run of the target can have that. */
+  suits(schedule: DirectedSchedule): boolean {
+    const { target } = this.possible;
+    const { outrunsLog, hasTraitors, nodes = 0 } = wishesOf(schedule);
+    if (hasTraitors && !this.first.run.nemeses.some(({ name }) => name === 'byzantine')) return false;
+    if (outrunsLog && target.isVariable && !this.first.hasTinyLimits) return false;
+    // Healing a majority first would add a partition to each of many brief holds.
+    if (this.run.heal && schedule.some(isHold)) return false;
+    if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
+    return !target.drawsSizes || this.run.nodes >= Math.min(nodes, target.system.mostNodes ?? nodes);
+  }
 
-function ownOf(place: number, random: Random): Random {
-  return random.fork(`episode ${place + 1}`);
-}
-
-/** Turns a drawn run into one with many episodes. Its own faults become the first. */
-export async function inEpisodes(first: Drawn, source: Source): Promise<Drawn> {
-  const { fresh, possible } = source;
-  const { target } = possible;
-  const run = { ...first.run, timeLimitMs: Math.round(target.scale.runMs.least) };
-  const random = new Random(run.seed).fork('episodes');
-  const program = source.isScript ? script(source.families) : await chapters(first, source, random);
-  const expectedMs = electionMsOf(target.timing ?? {}) * target.slowdownWith(run.systemOptions);
-  const electionMs = within(SERVER_TEMPOS, expectedMs / WRITTEN_FOR_MS) * WRITTEN_FOR_MS;
-  const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
-  // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
-  const isDense = !fewKeys || (program.mayBeDense && random.fork('dense').chance(DENSE.share));
-  const cluster = { run: first.run, grants: program.grants };
-  const audits = new Map<AuditCrash, Promise<Nemeses>>();
-  const earlier: Drawn[] = [];
-  const episodes: Episode[] = [];
-  const used = new Set<string>();
-  let holds = 0;
-  for (let place = 0; place < program.episodes; place++) {
-    const own = ownOf(place, random);
-    let drawn = first;
-    for (const families of place === 0 ? [] : program.offered(earlier)) {
-      drawn = await fresh(own, { families, within: cluster });
-      if (drawn.families.length > 0) break;
-    }
-    earlier.push(drawn);
-    const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
-    const isLong = isDense && place % DENSE.longEvery === 1;
-    const lengthMs = Math.min(
-      timeLimitMs,
-      electionMs * (isLong ? DENSE.elections : between(own.fork('length'), ELECTIONS)),
-    );
+  /** The faults of the episode in this place, from 0. */
+  faultsOf(schedule: DirectedSchedule, place: number): Nemeses {
+    const { electionMs, run } = this;
+    const { target } = this.possible;
+    const random = this.random.fork(`episode ${place + 1}`);
+    const tempo = target.scale.tempo(random, () => electionMs).faults * target.slowdownWith(run.systemOptions);
+    const isLong = this.isDense && place % DENSE.longEvery === 1;
+    const lengthMs = electionMs * (isLong ? DENSE.elections : between(random, ELECTIONS));
     const limits = {
       lengthMs,
       faultMs: isLong ? lengthMs : LONGEST.fault * electionMs,
       pauseMs: LONGEST.pause * electionMs,
+      restarts: Math.round(within(RESTARTS, RESTARTS.ofEpisode / (this.settings.startCost ?? 0))),
     };
-    const faults = nemeses.map((nemesis) => withMostHolds(fitted(nemesis, limits), program.mostHolds(place) - holds));
-    holds += faults.reduce((sum, nemesis) => sum + holdsOf(nemesis), 0);
-    const crash = program.crash(faults, own);
-    const audit = await getOrAdd(audits, crash, () => auditLike(crash, run, possible));
-    const classic = program.classicOf(drawn);
-    const bare = fewKeys && (await withBareQuorums(faults, run, possible, classic ? undefined : own.fork('quorums')));
-    episodes.push({ nemeses: bare ?? [...faults, ...audit], classic });
-    if (!classic && fewKeys) episodes.push({ nemeses: await drawChangeOfLeader(run, possible, own.fork('load')) });
-    if (!classic) for (const name of drawn.families) used.add(name);
+    return drawFaults(target, schedule, tempo, random, run.systemOptions).nemeses.map((each) => fitted(each, limits));
   }
-  const perElection = program.outrunsLog ? SPARSE.outrunningLog : SPARSE.perElection;
-  const load = !isDense && {
-    rate: Math.round(10 * within(SPARSE.rates, (1000 * perElection) / electionMs)) / 10,
-    concurrency: Math.round(between(random.fork('clients'), SPARSE.clients)),
-    ...fewKeys,
-  };
-  const withoutFaults = longEnough({ ...run, ...load, nemeses: [] }, target.catalogue);
-  return { ...(await withEpisodes(withoutFaults, episodes, possible)), families: [...used] };
+
+  /** Adds the nemeses of the episode's audit. */
+  async audited(faults: Nemeses, crash: AuditCrash): Promise<Nemeses> {
+    const { run, possible } = this;
+    const bare =
+      this.hasKeys && (await withBareQuorums(faults, run, possible, this.settings.isScript ? undefined : this.random));
+    return bare || [...faults, ...(await auditLike(crash, run, possible))];
+  }
 }
 
-function familiesAfter(first: Drawn, families: readonly Family[], random: Random): readonly Family[] {
-  const share = random.fork('other families').pick(CHAPTER.shares);
-  return families.filter(({ name }) => first.families.includes(name) || random.fork(name).chance(share));
-}
-
-/** Tells whether a run has what an episode wishes for, as far as any run of the target can have that. */
-async function grantsOf({ run, hasTinyLimits }: Drawn, possible: PossibleRuns): Promise<Within['grants']> {
-  const { target } = possible;
-  const waiting = await possible.tolerable({ ...run, heal: 'majority-first' });
-  const couldWait = target.judgesHeals && waiting?.heal !== undefined;
-  const opensWithTraitors = run.nemeses.some(({ name }) => name === 'byzantine');
-  return ({ outrunsLog, mayStick, hasTraitors, nodes = 0 }) => {
-    if (hasTraitors && !opensWithTraitors) return false;
-    if (outrunsLog && target.isVariable && !hasTinyLimits) return false;
-    if (mayStick && couldWait && !run.heal) return false;
-    return !target.drawsSizes || run.nodes >= nodes;
-  };
+/** A run, and what each of its episodes is, in the order of their numbers. */
+export interface InEpisodes<Own extends Episode = Episode> {
+  readonly run: RunOptions;
+  readonly episodes: readonly Own[];
 }
 
 /** Adds the episodes that are possible, each with an audit, and without the faults that the system does not tolerate. */
-export async function withEpisodes(
+export async function withEpisodes<Own extends Episode>(
   run: RunOptions,
-  episodes: readonly Episode[],
+  episodes: readonly Own[],
   possible: PossibleRuns,
-): Promise<Required<Pick<Drawn, 'run' | 'classics'>>> {
+): Promise<InEpisodes<Own>> {
   const tolerable = (some: readonly Episode[]) => possible.tolerable({ ...run, nemeses: numbered(some) });
   let kept = episodes.filter(({ nemeses }) => nemeses.length > 0);
   let whole = await tolerable(kept);
   if (whole?.nemeses.length !== numbered(kept).length) {
-    const left: Episode[] = [];
+    const left: Own[] = [];
     for (const episode of kept) left.push({ ...episode, nemeses: (await tolerable([episode]))?.nemeses ?? [] });
     kept = left.filter(({ nemeses }) => nemeses.length > 0);
     whole = await tolerable(kept);
   }
-  if (!whole || kept.length === 0) return { run: await possible.withEvidence(whole ?? run), classics: [] };
-  return { run: await possible.withEvidence({ ...whole, audits: true }), classics: kept.map(({ classic }) => classic) };
+  if (!whole || kept.length === 0) return { run: await possible.withEvidence(whole ?? run), episodes: [] };
+  return { run: await possible.withEvidence({ ...whole, audits: true }), episodes: kept };
 }
 
 /**
@@ -246,7 +177,7 @@ export function withFewKeys(
 /** Gives the nemesis as many rounds as fit into an episode of this length. */
 function fitted(
   { options, ...nemesis }: Nemeses[number],
-  { lengthMs, faultMs, pauseMs }: Record<'lengthMs' | 'faultMs' | 'pauseMs', number>,
+  { lengthMs, faultMs, pauseMs, restarts }: Record<'lengthMs' | 'faultMs' | 'pauseMs' | 'restarts', number>,
 ): Nemeses[number] {
   // These keep the cluster busy for as long as they last, or are the background for other faults.
   const staysNew =
@@ -254,23 +185,15 @@ function fitted(
   const wishedMs = options.duration === 'any' ? faultMs : msOf(options.duration);
   const durationMs = Math.min(wishedMs, lengthMs, staysNew ? lengthMs : faultMs);
   const intervalMs = Math.min(msOf(options.interval), pauseMs);
-  const rounds = within({ from: 1, to: MOST_ROUNDS }, Math.round(lengthMs / (durationMs + intervalMs)));
+  const most = nemesis.name === 'kill' || nemesis.name === 'power' ? restarts : MOST_ROUNDS;
+  const rounds = within({ from: 1, to: most }, Math.round(lengthMs / (durationMs + intervalMs)));
   const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
   // A step of a sequence plays one round.
   return { ...nemesis, options: { ...(!('after' in options) && { rounds: String(rounds) }), ...options, ...pace } };
 }
 
-function holdsOf({ name, options }: Nemeses[number]): number {
-  return name === 'stall' && options.at ? Number(options.rounds) : 0;
-}
-
-function withMostHolds(nemesis: Nemeses[number], most: number): Nemeses[number] {
-  const rounds = Math.max(1, most);
-  return holdsOf(nemesis) > rounds ? { ...nemesis, options: { ...nemesis.options, rounds: String(rounds) } } : nemesis;
-}
-
 /** The nemeses of a run that plays these episodes. */
-function numbered(episodes: readonly Episode[]): Nemeses {
+export function numbered(episodes: readonly Episode[]): Nemeses {
   return episodes.flatMap(({ nemeses }, place) =>
     nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
   );

@@ -1,10 +1,11 @@
 import { Random } from '../../core/kernel/random.js';
-import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
+import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { crashShare } from './audits.js';
 import { isScripted } from './chosen-nemeses.js';
 import { ALL_CLASSICS, type Classic } from './classics.js';
 import { type ClusterKind, kindOf, MANNERS } from './cluster-kinds.js';
-import type { Within } from './draw-episodes.js';
+import { type Episode, EpisodeDrawer, type InEpisodes, withEpisodes } from './draw-episodes.js';
 import { type Cluster, type Family, familiesWith, type Need, onlyFamily, schedulesOf } from './families.js';
 import { again, changed, type Drawn, drawWorkload, freshRun, type Outline, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
@@ -16,7 +17,6 @@ import { type Quarry, Target } from './target.js';
 interface Wanted {
   /** Whether the system's options keep their defaults. Default: false. */
   readonly hasDefaults?: boolean;
-  readonly within?: Within;
   /** Default: the drawer's. */
   readonly families?: readonly Family[];
   /** Where in the table the first family lies, from 0 to 1. */
@@ -50,14 +50,7 @@ export class RunDrawer {
 
   /** @throws AssayError if no run is possible */
   async draw(seed: number, families = this.families): Promise<RunOptions> {
-    return (await this.drawNamed(seed, { families })).run;
-  }
-
-  /** Like {@link draw}, and names the families that it took. */
-  async drawNamed(seed: number, { families = this.families, first }: Wanted = {}): Promise<Drawn> {
-    const drawn = await this.firstPossible(seed, { families, first });
-    const source = { families, fresh: this.fresh.bind(this), possible: await this.possible() };
-    return MANNERS[this.kind].extend?.(drawn, source) ?? drawn;
+    return (await this.firstPossible(seed, { families })).run;
   }
 
   /** The classics that this cluster can have, each with only its first possible schedule. */
@@ -72,18 +65,41 @@ export class RunDrawer {
     return possible;
   }
 
-  /** A run of few nodes that plays the first of these classics, or with episodes one after the other. */
-  async drawClassics(classics: readonly Classic[], seed: number): Promise<Drawn> {
+  /** A run of few nodes that plays this classic. */
+  drawClassic({ name, schedules, prefers, needs }: Classic, seed: number): Promise<Drawn> {
     const { target } = this;
-    const script = classics.map(({ name, schedules }): Family => ({ name, weight: 1, needs: [], schedules }));
     const plain = target.plain(seed);
-    const workload = target.workloads.find(({ name }) => name === classics[0]?.prefers) ?? target.workloadOf(plain);
+    const workload = target.workloads.find((each) => each.name === prefers) ?? target.workloadOf(plain);
     // A smaller cluster may tolerate no traitor.
-    const hasTwins = classics.some(({ needs }) => needs.includes('twins'));
-    const nodes = hasTwins ? plain.nodes : Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
-    const drawn = await this.firstPossible(seed, { families: script.slice(0, 1), outline: { nodes, workload } });
-    const source = { families: script, isScript: true, fresh: this.fresh.bind(this), possible: await this.possible() };
-    return MANNERS[this.kind].extend?.(drawn, source) ?? { ...drawn, classics: drawn.families };
+    const nodes = needs.includes('twins')
+      ? plain.nodes
+      : Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
+    return this.firstPossible(seed, {
+      families: [{ name, weight: 1, needs: [], schedules }],
+      outline: { nodes, workload },
+    });
+  }
+
+  /**
+   * A run with one episode for each of these classics.
+   *
+   * @param startCost see {@link crashShare}. The last audit always has a crash.
+   */
+  async drawClassics(classics: readonly Classic[], seed: number, startCost?: number): Promise<InEpisodes> {
+    const possible = await this.possible();
+    const first = await (classics[0] ? this.drawClassic(classics[0], seed) : this.firstPossible(seed));
+    const drawer = new EpisodeDrawer(first, possible, { isScript: true, startCost });
+    // Classics get twice as many crashes as other episodes.
+    const crashesEvery = Math.round(1 / (2 * crashShare(startCost)));
+    const episodes: Episode[] = [];
+    for (const [place, { name, schedules }] of classics.entries()) {
+      const crash = (classics.length - 1 - place) % crashesEvery === 0 ? 'unsynced' : 'none';
+      episodes.push({
+        classic: name,
+        nemeses: await drawer.audited(drawer.faultsOf(schedules[0] ?? [], place), crash),
+      });
+    }
+    return withEpisodes(drawer.run, episodes, possible);
   }
 
   /** The schedules of the table that a certification of this cluster plays one after the other. */
@@ -102,8 +118,6 @@ export class RunDrawer {
 
   /** Changes up to two things in the options of an earlier run, and its seed. */
   async vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
-    // Another seed makes other runs of the same episodes.
-    if (episodesIn(earlier) > 0) return { ...earlier, seed };
     const drawing: Drawing = async (random, isLast) => {
       if (isLast) return again(earlier);
       const { run: fresh } = await this.fresh(random.fork('fresh'), {});
@@ -115,20 +129,20 @@ export class RunDrawer {
 
   /** One try at a fresh run, which may be impossible. */
   async fresh(random: Random, wanted: Wanted): Promise<Drawn> {
-    const { families = this.families, first, hasDefaults = false, within } = wanted;
+    const { families = this.families, first, hasDefaults = false } = wanted;
     const { target } = this;
-    const nodes = within?.run.nodes ?? wanted.outline?.nodes ?? random.fork('nodes').pick(target.sizes());
+    const nodes = wanted.outline?.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = wanted.outline?.workload ?? drawWorkload(target, random.fork('workload'));
-    const cluster = await this.clusterOf({ nodes, workload: workload.name }, within);
+    const cluster = await this.clusterOf({ nodes, workload: workload.name });
     const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
     const wantsTiny = wishesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);
     const hasTinyLimits = target.isVariable && !hasDefaults && wantsTiny;
-    const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits, systemOptions: within?.run.systemOptions };
+    const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits };
     const run = freshRun(target, MANNERS[this.kind].outline?.(outline, target, random) ?? outline, random);
     return { run, families: names, hasTinyLimits };
   }
 
-  /** A fresh run without later episodes. @throws AssayError if no run is possible */
+  /** Like {@link draw}, and names the families that it took. @throws AssayError if no run is possible */
   async firstPossible(seed: number, given: Wanted = {}): Promise<Drawn> {
     const possible = await this.possible();
     const { finish } = MANNERS[this.kind];
@@ -141,7 +155,7 @@ export class RunDrawer {
     });
   }
 
-  private async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>, within?: Within): Promise<Cluster> {
+  async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>): Promise<Cluster> {
     const possible = await this.possible();
     const hasLeader = !this.target.hasNoLeader(run);
     const met: readonly (Need | false)[] = [
@@ -152,7 +166,7 @@ export class RunDrawer {
       await possible.treason(),
       !this.target.limitsCrashes && 'any-crashes',
     ];
-    return { has: (need) => met.includes(need), possible, suits: (each) => within?.grants(wishesOf(each)) ?? true };
+    return { has: (need) => met.includes(need), possible };
   }
 }
 

@@ -21,14 +21,13 @@ import {
   SLOW_PARTS,
   SPLITS,
 } from './schedules/mixing.js';
-import { type DirectedSchedule, times } from './schedules/notation.js';
-import { CHANGES_WHILE_DOWN, GRACEFUL_STOPS, MAINTENANCE, OVERTAKEN_THREADS } from './schedules/operations.js';
+import type { DirectedSchedule } from './schedules/notation.js';
+import { CHANGES_WHILE_DOWN, MAINTENANCE } from './schedules/operations.js';
 import { OUTAGES } from './schedules/outages.js';
-import { AT_FUNCTIONS, CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from './schedules/races.js';
+import { AT_FUNCTIONS } from './schedules/races.js';
 import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
 import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
 import { sequencesFor, someSequences } from './schedules/sequences.js';
-import { successions } from './schedules/successions.js';
 import { TRAITORS } from './schedules/traitors.js';
 import { LASTING_TWINS, TWINS } from './schedules/twins.js';
 
@@ -75,8 +74,6 @@ export interface Family {
   readonly schedules: readonly DirectedSchedule[] | ((cluster: Cluster, random: Random) => DirectedSchedule[]);
   /** Whether further faults would spoil what the schedules set up. Default: false. */
   readonly isAlone?: true;
-  /** Whether it gets every second episode of a drawn run, beside those that its weight gives it. Default: false. */
-  readonly isFrequent?: true;
   /** Whether a certification plays each of its schedules, beside the runs that it draws. Default: false. */
   readonly isCertified?: true;
 }
@@ -85,15 +82,10 @@ export interface Family {
 export interface Cluster {
   readonly has: (need: Need) => boolean;
   readonly possible: PossibleRuns;
-  /** Whether the cluster is as the schedule wishes it, or can still be made so. */
-  readonly suits: (schedule: DirectedSchedule) => boolean;
 }
 
-/** A node meets another fault while it gets a snapshot. Such an episode needs a run with short logs. */
-const SNAPSHOTS = [...SETBACKS, ...JOINS, ...times(4, HELD_LAGGARD)];
-
 /**
- * Everything that is drawn for a cluster. The README says why each family is here. A short hunt misses these known bugs
+ * Everything that is drawn for a run without episodes. The README says why each family is here. A short hunt misses these known bugs
  * without their family:
  *
  * - new leaders: `lease-not-dropped-on-transfer`
@@ -133,20 +125,14 @@ export const FAMILIES: readonly Family[] = [
   { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],       schedules: SLOW_CHANGES,     isAlone: true },
   { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],    schedules: RECALLED_MEMBERS, isAlone: true },
   { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],    schedules: FAILED_WRITES,    isAlone: true },
-  { name: 'graceful stops',     weight: 50,  needs: ['episodes'],                schedules: GRACEFUL_STOPS,   isAlone: true },
   { name: 'maintenance',        weight: 40,  needs: ['program'],                 schedules: MAINTENANCE,      isAlone: true },
-  { name: 'overtaken threads',  weight: 60,  needs: ['episodes'],                schedules: OVERTAKEN_THREADS, isAlone: true },
   { name: 'changes while down', weight: 30,  needs: ['successor', 'program'],    schedules: CHANGES_WHILE_DOWN, isAlone: true },
   // The same, for one kind of cluster each.
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
-  { name: 'races',              weight: 110, needs: ['episodes'],                schedules: RACES,            isAlone: true },
-  { name: 'snapshots',          weight: 300, needs: ['successor', 'episodes'],   schedules: SNAPSHOTS,        isAlone: true },
-  { name: 'successions',        weight: 100, needs: ['successor', 'episodes'],   schedules: (_, random) => successions(random), isAlone: true, isFrequent: true },
-  { name: 'contested replicas', weight: 100, needs: ['no-leader', 'episodes'],   schedules: CONTESTED_REPLICAS, isAlone: true, isFrequent: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
-  { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: twins,            isAlone: true, isFrequent: true },
+  { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: [...TWINS, ...LASTING_TWINS], isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
   { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_TREASON, isAlone: true },
   // Faults that only a certification plays.
@@ -155,7 +141,11 @@ export const FAMILIES: readonly Family[] = [
   { name: 'timed elections',    weight: 0,   needs: ['reference'],               schedules: timedElections,    isCertified: true },
 ];
 
-export function schedulesOf({ schedules }: Family, cluster: Cluster, random: Random): readonly DirectedSchedule[] {
+export function schedulesOf(
+  { schedules }: Pick<Family, 'schedules'>,
+  cluster: Cluster,
+  random: Random,
+): readonly DirectedSchedule[] {
   return typeof schedules === 'function' ? schedules(cluster, random) : schedules;
 }
 
@@ -169,7 +159,7 @@ export function familiesWith(chosen: readonly ChosenNemesis[] | undefined): read
   if (!chosen) return FAMILIES;
   const schedules: Family['schedules'] = ({ possible }, random) =>
     chosenSchedules(chosen, possible.target.catalogue, random);
-  const own: Family = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true, isFrequent: true };
+  const own: Family = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true };
   return isScripted(chosen) ? [own] : [...FAMILIES, own];
 }
 
@@ -179,10 +169,6 @@ function nemeses(which: 'built-in' | 'other'): Family['schedules'] {
     const chosen = all.filter(({ name }) => isBuiltInNemesis(name, target.catalogue) === (which === 'built-in'));
     return withAnyOptions(chosen, random);
   };
-}
-
-function twins({ has }: Cluster): DirectedSchedule[] {
-  return [...TWINS, ...(has('episodes') ? [] : LASTING_TWINS)];
 }
 
 function sequences({ possible, has }: Cluster, random: Random): DirectedSchedule[] {

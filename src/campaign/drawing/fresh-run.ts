@@ -39,6 +39,9 @@ const SHARES = {
 /** The share of the partitions that break connections early, and after which stalls. */
 const EARLY_BREAKS = { share: 0.3, after: ['400ms', '1500ms', '3s'] } as const;
 
+/** The nemesis `disk` refuses less. That would stall a fast cluster for a whole run, but an episode is soon over. */
+const LEAST_DISK_DELAY_MS = 20;
+
 /** A rate so low that parts of a system fall idle, in operations per second. */
 const QUIET_RATE = 6;
 
@@ -49,8 +52,6 @@ export interface Drawn {
   readonly families: readonly string[];
   /** Whether its system's limits are so small that a node soon needs a snapshot. */
   readonly hasTinyLimits?: boolean | undefined;
-  /** The classic that it plays, or that of each episode. */
-  readonly classics?: readonly (string | undefined)[];
 }
 
 /** A run that repeats the faults of an earlier one, so that no family gets credit for it. */
@@ -71,8 +72,6 @@ export interface Outline {
   readonly hasDefaults: boolean;
   /** Whether at least its timeouts do. Default: false. */
   readonly keepsTempo?: boolean;
-  /** Default: drawn. */
-  readonly systemOptions?: RunOptions['systemOptions'] | undefined;
   readonly hasTinyLimits: boolean;
 }
 
@@ -96,7 +95,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
       ? { system: 1, faults: 1 }
       : scale.tempo(random.fork('tempo'), () => target.electionMs());
   const drawn = target.isVariable && !hasDefaults ? drawSystemOptions(target, outline, tempo.system, random) : {};
-  const { systemOptions = { ...variedAmong(system, drawn), ...quarry.systemOptions } } = outline;
+  const systemOptions = { ...variedAmong(system, drawn), ...quarry.systemOptions };
   const faultTempo = tempo.faults * target.slowdownWith(systemOptions);
   const load = random.fork('load');
   const wishedRate = Math.round(between(load, scale.rates));
@@ -167,8 +166,10 @@ export function drawFaults(
     const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
     const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${place}`));
+    const isTooFast = target.quarry.episodes && name === 'disk' && msOf(options.delay) < LEAST_DISK_DELAY_MS;
+    const delay = isTooFast && { delay: asMs(LEAST_DISK_DELAY_MS) };
     const given = entryFor(nemesis, target.quarry.nemeses)?.options;
-    return { name, options: { ...options, ...jump, ...damage, ...breaks, ...given }, ifPossible: true };
+    return { name, options: { ...options, ...jump, ...delay, ...damage, ...breaks, ...given }, ifPossible: true };
   });
   return { nemeses, neededMs };
 }

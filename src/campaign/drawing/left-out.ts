@@ -8,9 +8,20 @@ import { beyondLimit } from '../../run/plan/most-faulty.js';
 import { byDefault, sparedFaults } from '../../run/plan/unsupported-faults.js';
 import type { Target } from './target.js';
 
-/** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault or a kind of damage that hunts draw */
-export function requireFaultNames(without: readonly string[], { nemeses }: Catalogue): void {
-  const names = new Set<string>([...nemeses.keys(), ...FAULT_KINDS, ...USUAL_DAMAGES, EARLY_BREAK, GRACEFUL_STOP]);
+/** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault, a kind of damage that hunts draw, or one of the `sources` */
+export function requireFaultNames(
+  without: readonly string[],
+  { nemeses }: Catalogue,
+  sources: readonly string[] = [],
+): void {
+  const names = new Set<string>([
+    ...nemeses.keys(),
+    ...FAULT_KINDS,
+    ...USUAL_DAMAGES,
+    EARLY_BREAK,
+    GRACEFUL_STOP,
+    ...sources,
+  ]);
   const wrong = without.find((name) => !names.has(name));
   if (wrong === undefined) return;
   const wayOut =
@@ -21,7 +32,7 @@ export function requireFaultNames(without: readonly string[], { nemeses }: Catal
         : undefined;
   throw new AssayError(
     'bad-argument',
-    `--without cannot be "${wrong}": it takes nemeses, kinds of fault and kinds of damage`,
+    `--without cannot be "${wrong}": it takes nemeses, kinds of fault and kinds of damage${sources.length > 0 ? ', and sources of episodes' : ''}`,
     wayOut ?? didYouMean(wrong, names),
   );
 }

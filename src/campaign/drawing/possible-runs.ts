@@ -63,8 +63,8 @@ export class PossibleRuns {
   }
 
   /** Whether some run can have this nemesis with these options. */
-  allows(name: string, all: DirectedNemesis['options'] = {}): Promise<boolean> {
-    // Numbers and times do not decide whether a fault is possible.
+  allows(name: string, { load: _, ...all }: DirectedNemesis['options'] = {}): Promise<boolean> {
+    // Numbers, times and the load do not decide whether a fault is possible.
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
     const key = JSON.stringify([name, options]);
     return getOrAdd(this.answers, key, () => this.ask({ name, options, ifPossible: true }));
@@ -105,6 +105,8 @@ export class PossibleRuns {
       const run = tolerable && withoutIdleCues(tolerable, catalogue);
       if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
       if (attempt === MAX_DRAWINGS) {
+        const calm = await this.tolerable({ ...drawn.run, seed, nemeses: [] }, without);
+        if (calm) return { run: calm, families: [] };
         // Let `planRun` throw the reason why even a run with the defaults is impossible.
         await planRun({ ...drawn.run, seed }, catalogue);
         throw new AssayError('bad-option', `no run of ${system.name} is possible with these options`);

@@ -242,5 +242,11 @@ export function guestScale(timing: Calibration = {}, tempos = GUEST_TEMPOS): Sca
 
 /** The scale for guests with episodes. Only the first episode can wish for the `shares`, so the others need more by chance. */
 export function episodeScale(timing?: Calibration): Scale {
-  return { ...guestScale(timing, SERVER_TEMPOS), shares: { tinyLimits: 0.55, majorityFirst: 0.5 } };
+  return {
+    ...guestScale(timing, SERVER_TEMPOS),
+    // A server has few runs, so they take the sizes in this order.
+    sizes: [3, 5, 3, 7, 3, 4, 3, 5, 3],
+    moreNodes: [0, 2, 0, 4, 0, 1, 0, 2, 0],
+    shares: { tinyLimits: 0.55, majorityFirst: 0.5 },
+  };
 }

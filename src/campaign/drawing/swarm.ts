@@ -30,7 +30,7 @@ export async function drawSwarm(
     const { family, inFamily } = familyAt(place, left);
     const { name, isAlone } = family;
     const own = random.fork(name);
-    const suitable = schedulesOf(family, cluster, own).filter(cluster.suits);
+    const suitable = schedulesOf(family, cluster, own);
     // A hunt may have too few runs to leave it to chance whether each schedule has its turn.
     const due = suitable[Math.floor(inFamily * suitable.length)];
     const schedule = await cluster.possible.oneOf(suitable, own, due);

@@ -47,6 +47,18 @@ export class SignsObserver {
     orUndefined(() => store.open(id).write(FUNCTIONS_FILE, `${JSON.stringify(this.entries)}\n`));
   }
 
+  /** When the run first had each kind of line and each function. */
+  firstUs(): Map<string, Micros> {
+    const firstUs = new Map<string, Micros>();
+    for (const { text, timeUs = 0 } of [...this.logs.values()].flatMap(({ lines }) => lines)) {
+      const sign = signOfLine(text);
+      if (sign !== undefined && (firstUs.size < MOST.kindsOfLine || firstUs.has(sign)))
+        firstUs.set(sign, Math.min(timeUs, firstUs.get(sign) ?? timeUs));
+    }
+    for (const { name, timeUs } of this.entries) firstUs.set(signOfFunction(name), timeUs);
+    return firstUs;
+  }
+
   /** @param failure the one that the campaign counts the run for */
   conclude(record: RunRecord, failure: Failure | undefined): Partial<SignTallies> {
     const { verdict, options, counts, checks } = record;

@@ -27,7 +27,7 @@ const remembered = new Map<string, string | undefined>();
  * The kind of a line: its level, and the words of its message and its error, without numbers, ids, addresses, times,
  * bytes and base64. Undefined for a line of a stack, or without a word.
  *
- * A hunt's coverage has the coarser `kindOfLine`. That decides which runs are drawn, and this must not.
+ * The coverage of a hunt without episodes has the coarser `kindOfLine`.
  */
 export function signOfLine(line: string): string | undefined {
   if (line.length > MOST.characters) return readSign(line);

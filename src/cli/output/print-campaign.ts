@@ -48,6 +48,7 @@ import { caveatRows, describeShare, summarizeCaveats } from '../../results/words
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
+import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
@@ -149,6 +150,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ...listedFailures(record).map(
       (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
     ),
+    ...((verbose && sourceRows(record)?.map(describeSource)) || []),
     ...(isHunt ? [...describeHunted(record), ...coverage, verbose && describeTimeSpent(record.search?.spentMs)] : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),

@@ -9,6 +9,7 @@ import { markOf } from '../verdict/marks.js';
 import { runsIn, tallyOf } from '../verdict/tally.js';
 import { byReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
+import { sourceRows } from '../words/describe-sources.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { bugsSection } from './campaign/bugs-section.js';
@@ -19,6 +20,7 @@ import { functionsSection } from './campaign/functions-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { knownSection } from './campaign/known-section.js';
 import { reportOf } from './campaign/report-link.js';
+import { sourcesSection } from './campaign/sources-section.js';
 import { tallySection } from './campaign/tally-section.js';
 import { testedSection } from './campaign/tested-section.js';
 import { html, type Markup } from './page/markup.js';
@@ -40,7 +42,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
 ${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}
 ${knownSection(campaign)}
-${testedSection(campaign)}
+${testedSection(campaign)}${sourcesSection(sourceRows(campaign))}
 ${leftOutSection(campaign)}
 ${caveatsSection(caveatsOf(campaign))}
 ${tallySection(campaign)}

@@ -11,6 +11,7 @@ import { knownStateSchema } from './known-failures.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import { sightingSchema } from './sightings.js';
+import { sourcesSchema } from './sources.js';
 import {
   chosenWorkloadSchema,
   classicsSchema,
@@ -360,6 +361,8 @@ export const campaignRecordSchema = z.object({
   tested: testedOptionsSchema.optional(),
   /** For a plan with `needs`: the classics that no valid or invalid run has played. */
   classics: classicsSchema.optional(),
+  /** Only for a server in the simulator. */
+  sources: sourcesSchema.optional(),
   search: searchSchema.optional(),
   hunt: huntStateSchema.optional(),
   exploration: explorationStateSchema.optional(),

@@ -112,6 +112,8 @@ export const huntStateSchema = z.object({
       reached: z.array(z.string()).optional(),
       families: z.array(z.string()).optional(),
       cameTrue: z.array(cameTrueSchema).optional(),
+      /** The episodes that reached new coverage, and how much. */
+      novel: z.array(z.object({ episode: natural, points: natural })).optional(),
     }),
   ),
   /** The first runs with each failure, and their faults and options. Later runs have less of what these have in common. */

@@ -6,9 +6,11 @@ import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { ClassicsState, HuntState } from '../store/strategy-states.js';
+import { describeNeverTried } from './describe-sources.js';
 
 /** Says in a few lines what the verdict of a hunt is worth. Empty for other campaigns, and for hunts of older releases. */
-export function describeHunted({ search, hunt }: CampaignRecord): string[] {
+export function describeHunted(record: CampaignRecord): string[] {
+  const { search, hunt } = record;
   const { classics, commands } = hunt ?? {};
   if (!search || !(classics ?? commands)) return [];
   const kinds = Object.entries(search.faultKinds ?? {})
@@ -30,6 +32,7 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
         ]
       : []),
     ...(classics ? [describeClassics(classics, whyImpossible(search))] : []),
+    ...[describeNeverTried(record) ?? []].flat(),
     ...(commands && !isOwn ? describeRun(commands) : []),
   ];
 }

@@ -24,8 +24,10 @@ interface EpisodesContext {
   readonly audit: Audit | undefined;
   /** Undefined if all episodes have the whole load. */
   readonly episodeLoad: EpisodeLoad | undefined;
+  /** Called before the first episode. */
+  readonly onReady: () => void;
   /** Asked after each episode. False leaves out the remaining ones. */
-  readonly mayGoOn: (played: number) => boolean;
+  readonly mayGoOn: () => boolean;
 }
 
 const POLL_US = usFromMs(20);
@@ -78,6 +80,7 @@ export class Episodes {
     const { clock, play, mayGoOn, audit, episodeLoad, untilCaughtUp } = this.context;
     // A fault shows more once the cluster has something to lose. If it never serves, the first episode is still played.
     if (!this.unplayed.some(({ beginsAtOnce }) => beginsAtOnce)) await this.untilRecovered();
+    this.context.onReady();
     while (this.unplayed.length > 0) {
       const number = this.next;
       const own = this.unplayed.filter(({ episode }) => episode === number);
@@ -96,7 +99,7 @@ export class Episodes {
       if (!(await (audit ? audit.run(own.filter(isOfAudit), recover, untilCaughtUp) : recover()))) return;
       const catchingUp = untilCaughtUp();
       if (catchingUp) await catchingUp;
-      if (!mayGoOn(this.progress.begun)) return;
+      if (!mayGoOn()) return;
     }
   }
 

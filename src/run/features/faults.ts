@@ -122,8 +122,9 @@ function playEpisodes(
 ): Promise<void> {
   const { run, cluster, clock, injector, poller } = testbed;
   const { plan, environment, signal } = run;
-  const systemCalls = (): number => Number.parseInt(cluster.systemCalls?.() ?? '0', 10);
-  const isWithinLimits = episodeLimit(run.cutOff.limits.episodes, systemCalls);
+  const onBoundary = (): void =>
+    environment.onEpisodeBoundary?.(clock.nowUs(), Number.parseInt(cluster.systemCalls?.() ?? '0', 10));
+  const isWithinLimits = episodeLimit(run.cutOff.limits.episodes);
   const hasLeader = poller.leader() !== undefined;
   const episodes = new Episodes(plan.nemeses, {
     clock,
@@ -135,11 +136,13 @@ function playEpisodes(
     isInOrder: (sinceUs) => !hasLeader || poller.hasLeaderSince(sinceUs),
     untilCaughtUp: () => untilCaughtUp(testbed),
     addOperation: () => faultLoad?.add(1),
-    mayGoOn: (played) => {
+    onReady: onBoundary,
+    mayGoOn: () => {
+      onBoundary();
       environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults));
       if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
       if (plan.options.awaitsCatchUp && run.liveness.catchUp?.underLoad?.anomalies.length) return false;
-      return !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits(played);
+      return !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits();
     },
   });
   run.progress.steps = episodes.progress;

@@ -17,7 +17,8 @@ import { smallEnvironment } from '../../support/small-campaign.js';
 import { inTurn } from '../../support/turns.js';
 
 const FORGETFUL = { system: 'forgetful', systemOptions: {}, backend: 'sim' };
-const ETCD = { ...FORGETFUL, system: 'etcd', workload: { name: 'register', options: {} } };
+// Without these runs, each has episodes.
+const ETCD = { ...FORGETFUL, without: ['lasting-faults'], system: 'etcd', workload: { name: 'register', options: {} } };
 
 const CRASH = { rule: 'panic', checker: 'crashes' };
 
@@ -53,12 +54,13 @@ async function expectRememberedPace(server: Server): Promise<void> {
   expect(cold.record.hunt?.timing).toEqual(PACE);
   expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4', 'run 5']);
   expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(0);
-  expect(cold.runs.map(episodesIn).at(-1)).toBeGreaterThan(10);
+  expect(cold.runs.map(episodesIn)[2]).toBeGreaterThan(5);
   expect((await hunted(server, 1, { runs: 5 })).runs).toEqual(cold.runs);
 
   const shard = await hunted(server, 1, { shard: { index: 2, of: 2 } });
   expect(shard.requests.map(({ title }) => title)).toEqual(['run 2', 'run 4']);
-  expect(shard.runs).toEqual([cold.runs[1], cold.runs[3]]);
+  // After the opening, each shard chooses by what it has tried itself.
+  expect(shard.runs[0]).toEqual(cold.runs[1]);
 }
 
 describe('a hunt of a server in the simulator', () => {

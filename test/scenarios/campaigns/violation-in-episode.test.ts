@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { performRequest, withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
 import { episodesIn } from '../../../src/results/store/run-record.js';
-import type { Failure } from '../../../src/results/verdict/failure.js';
+import { type Failure, nameOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
@@ -26,7 +26,7 @@ const OPTIONS = runOptions({
 });
 
 async function performed(told: readonly Failure[]) {
-  const request = { title: 'run', options: OPTIONS, endsEarly: true, playsAllEpisodes: true } as const;
+  const request = { title: 'run', options: OPTIONS, endsEarly: true, tellsYields: true } as const;
   const { store, signal } = await smallEnvironment({});
   return performRequest(
     { ...request, keeps: { unless: told }, goesOn: 'as-it-is' },
@@ -40,4 +40,13 @@ inTurn(it)('a new violation makes its episode the last, and one that has been to
   expect(first.record).toMatchObject({ reproduced: true });
   const told = await performed([...first.failures, ...(first.later ?? []).map(({ failure }) => failure)]);
   expect([told.verdict, episodesIn(told.options)]).toEqual(['invalid', 3]);
+});
+
+it("a run's cost is divided among its episodes, and a failure counts for the one that showed it", async () => {
+  const { yields, wallMs, failures } = await performed([]);
+  const [calm, crash] = yields?.episodes ?? [];
+  expect(calm?.failures).toEqual([]);
+  expect(crash?.failures).toContain(failures.map(nameOf)[0]);
+  expect(Math.min(Number(calm?.work), Number(crash?.work))).toBeGreaterThan(0);
+  expect(Number(calm?.wallMs) + Number(crash?.wallMs)).toBeGreaterThan(wallMs - 1);
 });

@@ -55,7 +55,7 @@ it('the schedule of a run with episodes gives the same events', async () => {
 });
 
 it('a run that is short of time leaves out its later episodes, and its record repeats it', async () => {
-  const short = await played(RUN, { episodes: { timesStart: 1, leftMs: () => 0 } });
+  const short = await played(RUN, { episodes: { leftMs: () => 0 } });
   expect(episodesIn(short.record.options)).toBe(1);
   expect(short.record.cutOff).toBeUndefined();
   expect((await played(short.record.options)).events).toEqual(short.events);

@@ -95,13 +95,16 @@ export function twice(steps: DirectedSchedule): DirectedSchedule {
 /** The most rounds that a brief schedule names. */
 const BRIEF_ROUNDS = 10;
 
-/** Only the first sequence of the schedule, and few rounds. */
+/** The schedule without the steps that {@link twice} has added, and with few rounds. */
 export function briefly(schedule: DirectedSchedule): DirectedSchedule {
-  const second = schedule.findIndex(({ options }, place) => place > 0 && options.after === 'calm');
-  return schedule.slice(0, second < 0 ? undefined : second).map(({ options, ...nemesis }) => ({
-    ...nemesis,
-    options: Number(options.rounds) > BRIEF_ROUNDS ? { ...options, rounds: String(BRIEF_ROUNDS) } : options,
-  }));
+  const isRepeated = ({ rounds, options }: DirectedNemesis, place: number): boolean =>
+    rounds === 0 && schedule.findIndex((each) => each.options === options) < place;
+  return schedule
+    .filter((step, place) => !isRepeated(step, place))
+    .map(({ options, ...nemesis }) => ({
+      ...nemesis,
+      options: Number(options.rounds) > BRIEF_ROUNDS ? { ...options, rounds: String(BRIEF_ROUNDS) } : options,
+    }));
 }
 
 function named(name: string) {

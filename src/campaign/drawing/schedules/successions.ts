@@ -1,11 +1,12 @@
 import type { Random } from '../../../core/kernel/random.js';
+import type { Restriction } from '../../../run/load/client-load.js';
 import { type DirectedNemesis, type DirectedSchedule, kill, packet, partition, pause } from './notation.js';
 
 // Sequences that take one leader after the other away. Each fault ends as the next begins, so the node that returns has
 // another log than the one that stays, and each election is between the two. Of three nodes, each leads in turn.
 
 /** How many leaders a sequence takes away. A deposed one leads again two terms later. */
-const TERMS = { from: 5, to: 8 } as const;
+const TERMS = { from: 4, to: 6 } as const;
 
 const IN_TURN = { after: 'leader', until: 'next' } as const;
 const AT_ONCE = { lastsMs: [1, 4], pausesMs: [1, 2] } as const;
@@ -53,12 +54,20 @@ const BY_CUTS: readonly DirectedSchedule[] = [
 const WITH_DELAYS = [...BY_CUTS, [CUT_OFF, LATE_VOTES], [CUT_OFF, LATE_VOTES]];
 const WITH_STOPS = [...WITH_DELAYS, [PAUSED], [PAUSED], [KILLED], [LAGGARDS, KILLED], [CUT_OFF, RESTART]];
 
-const FEW_TERMS = [CUT_OFF, LAGGARDS, CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF];
+export const CLASSIC_SUCCESSION = asSequence([CUT_OFF, LAGGARDS, CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF]);
 
-/** If one of these shapes a run, that has five nodes, because some bugs need a minority of two. */
-export const CLASSIC_SUCCESSIONS: readonly DirectedSchedule[] = [[...FEW_TERMS, ...RIVALS, ...RIVALS], FEW_TERMS].map(
-  (steps) => asSequence(steps).map((step) => ({ ...step, nodes: 5 })),
-);
+/** The fault ends soon after another node leads, so the episode is short, and needs no measured pace. */
+const UNTIL_REPLACED = { after: 'calm', until: 'served' } as const;
+const BRIEF = { lastsMs: [300, 300], pausesMs: [200, 200], isUnscaled: true } as const;
+
+/** The ways to change the leader while clients only read, only update, or do nothing. */
+export function changesOfLeader(load: Restriction): DirectedSchedule[] {
+  return [
+    [partition({ shape: 'isolate-leader', ...UNTIL_REPLACED, load }, BRIEF)],
+    [kill({ target: 'leader', ...UNTIL_REPLACED, load }, BRIEF)],
+    [pause({ target: 'leader', ...UNTIL_REPLACED, load }, BRIEF)],
+  ];
+}
 
 export function successions(random: Random): DirectedSchedule[] {
   const drawn = (ways: readonly DirectedSchedule[]) =>

@@ -80,5 +80,5 @@ export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: 
 function episodeWith({ name, options }: NemesisSpec, isReplaced: boolean): Classic {
   const waits = { after: 'calm', ...(isReplaced && { until: 'served' }) };
   const schedules = [twice([{ name, options: { ...(options as Record<string, string>), ...waits }, ...PACE }])];
-  return { name: [name, ...Object.values(options)].join(' '), kinds: [], needs: [], schedules, ofServers: {} };
+  return { name: [name, ...Object.values(options)].join(' '), kinds: [], needs: [], schedules };
 }

@@ -2,13 +2,14 @@ import { join } from 'node:path';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
-import { episodeOf, episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
 import { oneRun, type Peek, type Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
+import { tallyRun } from '../hunt/episodes/tally.js';
 import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
 import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
 import { foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
@@ -152,7 +153,7 @@ export class EpisodeGathering {
     const request = async (): Promise<RunRequest> => {
       const folder = new RunFolder(join(this.environment.store.path, runId));
       const options = optionsToRepeat(await folder.readRecord());
-      return { title, options, judgesService, keeps: 'always', endsEarly: true, playsAllEpisodes: true };
+      return { title, options, judgesService, keeps: 'always', endsEarly: true };
     };
     return this.gathering({ propose: oneRun(request), learn() {} }, title);
   }
@@ -204,12 +205,15 @@ export class EpisodeGathering {
     const title = titleOf(number);
     let names: readonly (string | undefined)[] = [];
     const request = async (): Promise<RunRequest> => {
-      const drawn = await hunt.drawer.drawClassics(classics, hash32(title, record.seed % 0x1_0000_0000));
-      names = drawn.classics ?? [];
-      return { title, options: drawn.run, keeps: 'always', endsEarly: true };
+      const seed = hash32(title, record.seed % 0x1_0000_0000);
+      const { run, episodes } = await hunt.drawer.drawClassics(classics, seed, record.sources?.startCost);
+      names = episodes.map(({ classic }) => classic);
+      return { title, options: run, keeps: 'always', endsEarly: true, tellsYields: true };
     };
     const learn: Turn['learn'] = ([run]) => {
       const state = record.classics;
+      if (run)
+        record.sources = tallyRun(record.sources, run, () => ({ source: 'missing-evidence', names: [] })).sources;
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
       const begun = names.slice(0, episodesIn(run.options));
       const isIdle = ({ name, kinds }: Script['classics'][number]) =>
@@ -227,6 +231,7 @@ export class EpisodeGathering {
     const { record, running, ended } = this;
     return {
       share: turn.share,
+      isReady: turn.isReady,
       propose: async (before) => {
         const proposed = before ? undefined : await turn.propose();
         if (proposed === undefined) return undefined;
@@ -259,18 +264,14 @@ export class EpisodeGathering {
   }
 
   private fitted(proposed: RunRequest, title: string): RunRequest {
-    const drawn = proposed.playsAllEpisodes ? proposed.options : firstEpisodes(proposed.options, EPISODES_IN_A_RUN);
+    const drawn = proposed.options;
     const options = { ...drawn, ...loadChosenIn(this.options) };
     const excuses = isHarder(options, drawn) && { judgesService: false };
-    return { ...proposed, title, options, keeps: 'always', playsAllEpisodes: true, ...excuses };
+    return { ...proposed, title, options, keeps: 'always', ...excuses };
   }
 }
 
 /** A run without episodes counts as one. */
 function episodesOf(run: RunOptions): number {
   return Math.max(1, episodesIn(run));
-}
-
-function firstEpisodes(run: RunOptions, episodes: number): RunOptions {
-  return { ...run, nemeses: run.nemeses.filter((nemesis) => episodeOf(nemesis) <= episodes) };
 }

@@ -1,17 +1,14 @@
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
 import { withChosenOnly } from '../../drawing/chosen-nemeses.js';
-import { placeInTable } from '../../drawing/swarm.js';
 import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { Peek, Strategy, Turn } from '../../strategy.js';
-import { ClassicsFirst } from './classics-first.js';
-import type { Hunt, HuntedCluster } from './clusters/hunted-cluster.js';
+import type { Hunt, HuntedCluster, Search } from './clusters/hunted-cluster.js';
 import { nextContinuation } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
-import { Lessons } from './lessons.js';
-import { steadyRun } from './steady-runs.js';
+import { PlayedClassics } from './played-classics.js';
+import { RunSearch } from './run-search.js';
 
 /**
  * The hunt gives up if the cluster fails to start in this many runs from the beginning, because later runs would fail
@@ -21,12 +18,12 @@ const MOST_FAILED_STARTS = 3;
 
 const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true } as const;
 
-/** Numbers the runs of a hunt. After the classics, `Lessons` chooses what they do, and the cluster has the last word. */
+/** Numbers the runs of a hunt. The search chooses what they do, and the cluster has the last word. */
 export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: CampaignRecord): Strategy {
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
-  const lessons = new Lessons(state, drawer, cluster, record);
-  const classics = new ClassicsFirst(state.classics, drawer, cluster);
+  const classics = new PlayedClassics(state.classics, drawer);
+  const search: Search = cluster.search?.(classics, record) ?? new RunSearch(hunt, cluster, classics, record);
   const earlierMs = record.wallMs;
   let errorsInARow = 0;
   let hasComeUp = false;
@@ -41,7 +38,12 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
       }
       const share = (number - 1) % shares;
       const isMade = number <= (ends[share % ends.length] ?? 0);
-      yield { share, propose: isMade ? () => undefined : runsOf(number), learn: (runs) => learn(number, runs) };
+      yield {
+        share,
+        isReady: () => search.isReady?.(number) ?? true,
+        propose: isMade ? () => undefined : runsOf(number),
+        learn: (runs) => learn(number, runs),
+      };
     }
   }
 
@@ -71,26 +73,10 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
 
   async function request(number: number): Promise<RunRequest> {
     const seed = hash32(`run ${number}`, options.seed);
-    const avoiding = (run: RunOptions) => lessons.avoiding(number, seed, run);
-    const steady = async () => {
-      const run = await steadyRun(await drawer.possible(), number, seed);
-      return run && avoiding(run);
-    };
-    const draw = async () =>
-      (await classics.draw(number, seed, avoiding)) ??
-      (await steady()) ??
-      lessons.choose(number, seed, placeInTable(number, options.seed));
-    const asked = await cluster.request({
-      number,
-      seed,
-      draw,
-      record,
-      plays: (names) => classics.expect(number, names),
-    });
-    const whole = classics.isPlayedIn(number) && { playsAllEpisodes: true };
+    const asked = await cluster.request({ number, seed, record, draw: () => search.choose(number, seed) });
     // Fitting a run to the budget may have changed times that the user gave.
     const run = withChosenOnly(asked.options, options.nemeses);
-    return { ...USUAL_REQUEST, title: `run ${number}`, number, traces: state.traces, ...whole, ...asked, options: run };
+    return { ...USUAL_REQUEST, title: `run ${number}`, number, traces: state.traces, ...asked, options: run };
   }
 
   function learn(number: number, [run, ...later]: readonly RunSummary[]): void {
@@ -104,7 +90,7 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
         runs + [run, ...later].filter((each) => each.options.nemeses.some((nemesis) => nemesis.name === name)).length;
     cluster.learn?.(run, record, later);
     classics.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
-    lessons.learn(number, run);
+    search.learn(number, run);
   }
 
   return { rules: HUNT_RULES, turns, ahead, isUnordered: ahead === Infinity, ...cluster.strategy };

@@ -21,6 +21,7 @@ import { realServers } from './clusters/real-servers.js';
 import { references, untraced } from './clusters/references.js';
 import { simulatedServers } from './clusters/simulated-servers.js';
 import { testCommands } from './clusters/test-commands.js';
+import { SOURCES } from './episodes/sources.js';
 import { huntStrategy } from './hunt-strategy.js';
 import { requireNemeses } from './require-nemeses.js';
 
@@ -51,10 +52,10 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const system = findSystem(options, catalogue);
   const systemOptions = asWritten(system.options, options.systemOptions);
   const { without = [], nemeses } = options;
-  requireFaultNames(without, catalogue);
   const quarry = { ...options, systemOptions };
   const hasClients = !hasCommands(quarry, catalogue);
   const episodes = hasClients && (await hasCostlyStart(quarry, catalogue));
+  requireFaultNames(without, catalogue, episodes ? SOURCES.map(({ name }) => name) : []);
   const drawer = new RunDrawer({ ...quarry, episodes }, catalogue, nemeses ? familiesWith(nemeses) : families);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);

@@ -1,5 +1,5 @@
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import { type Classic, unplayedClassics } from '../../drawing/classics.js';
+import { unplayedClassics } from '../../drawing/classics.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import type { SearchOptions } from '../../search.js';
 import type { Peek, Turn } from '../../strategy.js';
@@ -42,12 +42,9 @@ export class ServerHunt {
     record.classics ??= unplayedClassics((await (await drawer.possible()).treason()) === 'twins');
     hunt.state.classics = record.classics;
     const cluster = await simulatedServers(hunt);
-    const possible = await drawer.possibleClassics();
-    const numbers = Array.from({ length: 2 * possible.length }, (_, index) => index + 1);
-    const firstOf = (classic: Classic) => numbers.find((number) => cluster.classicsOf?.(number, [classic]).length) ?? 1;
     return {
       turns: huntStrategy(hunt, cluster, record).turns(peek) as HuntedRuns['turns'],
-      opening: Math.max(1, ...possible.map(firstOf)),
+      opening: cluster.opening.last,
       measure: async () => (await cluster.measure?.(peek)) ?? true,
     };
   }

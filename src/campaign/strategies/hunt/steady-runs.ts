@@ -4,9 +4,6 @@ import { asMs } from '../../drawing/option-space.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
 import { type SteadyFault, steadyFaults } from '../../drawing/schedules/steady-faults.js';
 
-/** One run in this many has a lasting fault. The first comes just after the classics. */
-const EVERY = 15;
-
 /** Operations a second. Few are enough to show an outage, and they make the long run cheap. */
 const RATE = 10;
 
@@ -18,17 +15,12 @@ export function steadyFaultsFor({ target, kinds }: PossibleRuns, run: RunOptions
   return steadyFaults({ system, systemOptions, catalogue, kinds, nodes: run.nodes, isReal: false });
 }
 
-/**
- * A run in which `steady-service` can judge an outage. The lasting faults take turns.
- *
- * @returns undefined if the run with this number is another
- */
-export async function steadyRun(possible: PossibleRuns, number: number, seed: number): Promise<RunOptions | undefined> {
-  if (number % EVERY !== 0) return undefined;
+/** A run in which `steady-service` can judge an outage. The lasting faults take turns. Undefined if there is none. */
+export async function steadyRun(possible: PossibleRuns, turn: number, seed: number): Promise<RunOptions | undefined> {
   const { target } = possible;
   const plain = { ...target.plain(seed), rate: RATE, recoveryMs: target.scale.recoveryMs };
   const faults = steadyFaultsFor(possible, plain);
-  const due = faults[(number / EVERY - 1) % faults.length];
+  const due = faults[turn % faults.length];
   const run =
     due && (await possible.tolerable(longEnough({ ...plain, ...due.run(plain.operationTimeoutMs) }, target.catalogue)));
   return run?.nemeses.length ? run : undefined;

@@ -4,7 +4,6 @@ import type { Calibration } from '../../../../results/store/calibration.js';
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
-import type { Classic } from '../../../drawing/classics.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
 import type { RunRequest } from '../../../run-request.js';
 import type { RunSummary } from '../../../run-summary.js';
@@ -12,6 +11,7 @@ import type { SearchEnvironment, SearchOptions } from '../../../search.js';
 import type { Peek, Strategy } from '../../../strategy.js';
 import type { TimeBudget } from '../../../time-budget.js';
 import type { Horizon } from '../horizon.js';
+import type { PlayedClassics } from '../played-classics.js';
 
 /** What a hunt asks its cluster. Each kind of cluster answers in a file of this folder, and measures its pace there. */
 export interface HuntedCluster {
@@ -19,8 +19,8 @@ export interface HuntedCluster {
   readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
   /** The drawn run, fitted to the cluster and the budget, or one that the cluster needs first, such as to measure. */
   request(next: NextRun): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
-  /** Which of the possible classics the run with this number plays, an episode each. Default: each has its own run. */
-  classicsOf?(number: number, possible: readonly Classic[]): readonly Classic[];
+  /** Default: the search for runs without episodes. */
+  search?(classics: PlayedClassics, record: CampaignRecord): Search;
   /** @param later the runs that {@link after} has added */
   learn?(run: RunSummary, record: CampaignRecord, later: readonly RunSummary[]): void;
   /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
@@ -37,6 +37,14 @@ export interface HuntedCluster {
   aimAt?(lead: HuntState['leads'][number], random: Random, seed: number): Promise<RunOptions> | undefined;
 }
 
+/** Answers what runs next, by what earlier runs have shown. */
+export interface Search {
+  /** Whether it has learned from the runs that this one depends on. Default: the horizon sees to that. */
+  isReady?(number: number): boolean;
+  choose(number: number, seed: number): Promise<RunOptions>;
+  learn(number: number, run: RunSummary): void;
+}
+
 /** Its title follows that of the drawn run. */
 export type LaterRun = Pick<RunRequest, 'title' | 'options' | 'replaces'>;
 
@@ -46,8 +54,6 @@ export interface NextRun {
   readonly record: CampaignRecord;
   /** Draws the run that the hunt would like to make. */
   draw(): Promise<RunOptions>;
-  /** Names the classics in the episodes of a run that the cluster has made itself. */
-  plays(classics: readonly (string | undefined)[]): Promise<void>;
 }
 
 /** A hunt that is about to begin. */

@@ -2,14 +2,12 @@ import { episodesIn } from '../../../../results/store/run-record.js';
 import { CUT_OFF } from '../../../../results/verdict/cut-off-checks.js';
 import { find } from '../../../../run/catalogue/catalogue.js';
 import { RememberedCalibration } from '../../../calibration/remembered.js';
-import { classicsOfServer, TWINNED_LEADER } from '../../../drawing/classics.js';
 import { isInterrupted, type RunSummary } from '../../../run-summary.js';
+import { EpisodeSearch } from '../episodes/episode-search.js';
+import { firstRun } from '../episodes/first-run.js';
+import { Opening } from '../episodes/opening.js';
 import { ofFewRuns } from '../horizon.js';
-import { firstRun } from './first-run.js';
 import { adapt, type Hunt, type HuntedCluster, noteProgram } from './hunted-cluster.js';
-import { singleNode } from './single-node.js';
-import { amongOthers, twinRun } from './twin-runs.js';
-import { tourOfWorkloads } from './workload-tour.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
 
@@ -21,7 +19,7 @@ const ONLY_MEASURING = {
 } as const;
 
 /** The first episodes of the first run measure, and the pace is remembered. A run ends by itself when the budget does. */
-export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
+export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster & { readonly opening: Opening }> {
   const { state, drawer, environment } = hunt;
   const { system, backend, catalogue } = drawer.target;
   const possible = await drawer.possible();
@@ -44,30 +42,21 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
       memory.write(calibration);
     adapt(hunt, calibration);
   };
-  const hasTwins = (await possible.treason()) === 'twins';
-  const placeIn = (number: number) => (hasTwins ? amongOthers(number) : number);
+  const opening = new Opening(drawer, (await possible.treason()) === 'twins');
   return {
+    opening,
     horizon: ofFewRuns(hunt.shards),
-    classicsOf: (number, classics) => classicsOfServer(placeIn(number) ?? 0, classics),
-    async request({ number, seed, draw, plays }) {
-      const place = placeIn(number);
-      if (place === undefined) {
-        await plays([TWINNED_LEADER.name]);
-        return { options: await twinRun(possible, number, seed) };
-      }
-      if (place > 1) {
-        const planned = (await tourOfWorkloads(possible, place, seed)) ?? (await singleNode(possible, place, seed));
-        return { options: planned ?? (await draw()) };
-      }
-      const { run, classics } = await firstRun(possible, seed);
-      await plays(classics);
-      return { measures: true, options: run };
-    },
+    search: (classics, record) => new EpisodeSearch(hunt, opening, classics, record),
+    request: async ({ number, draw }) => ({
+      options: await draw(),
+      tellsYields: true,
+      measures: number === opening.measuring,
+    }),
     learn(run) {
       // The time or the user may have ended the first run before it had measured as much as any would.
       if (run.calibration && !isInterrupted(run) && (run.verdict === 'invalid' || wentFarEnough(run))) learnPace(run);
     },
-    awaitsPace: (number) => (placeIn(number) ?? 0) > 1 && state.timing === undefined,
+    awaitsPace: (number) => number > opening.measuring && state.timing === undefined,
     async measure(peek) {
       if (state.timing) return true;
       // The first run was made elsewhere, as by another shard.

@@ -10,11 +10,8 @@ type Leads = HuntState['leads'];
 /** An assertion is rare until this many leads have made it true. */
 const ENOUGH_LEADS = 8;
 
-/** The share of the runs that go after a rare one, while there is any. */
-const SHARE = 0.3;
-
 /** How often such a run may play the episode. */
-const REPEATS = 12;
+const REPEATS = 4;
 
 /** How many assertions one lead keeps. A program may put values into its messages. */
 const MOST_OF_LEAD = 200;
@@ -25,21 +22,22 @@ export function stillRare(cameTrue: readonly CameTrue[], leads: Leads): CameTrue
   return cameTrue.filter(({ assertion }) => (known.get(assertion)?.length ?? 0) < ENOUGH_LEADS).slice(0, MOST_OF_LEAD);
 }
 
-/** Draws more of what has made one of the rarest assertions true. Undefined in the runs that do not. */
-export function followAssertion(
+/** Draws more of what has made one of the rarest assertions true. Undefined if none is rare. */
+export async function followAssertion(
   drawer: RunDrawer,
   leads: Leads,
   random: Random,
   seed: number,
-): Promise<RunOptions> | undefined {
+): Promise<RunOptions | undefined> {
   // What comes true before any episode needs no help, unless other runs lack it.
   const rare = [...byAssertion(leads).values()].filter(
     (some) => some.length < ENOUGH_LEADS && (some.length < leads.length || some.some(({ episode }) => episode)),
   );
-  if (rare.length === 0 || !random.chance(SHARE)) return undefined;
+  if (rare.length === 0) return undefined;
   const [one, other] = [random.pick(rare), random.pick(rare)];
   const { options, episode } = random.pick(one.length <= other.length ? one : other);
-  return episode === undefined ? drawer.vary(options, seed) : repeating(drawer, { ...options, seed }, episode);
+  if (episode !== undefined) return await repeating(drawer, { ...options, seed }, episode);
+  return drawer.target.quarry.episodes ? { ...options, seed } : await drawer.vary(options, seed);
 }
 
 function byAssertion(leads: Leads) {

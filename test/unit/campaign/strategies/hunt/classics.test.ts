@@ -12,7 +12,6 @@ import { describeHunted } from '../../../../../src/results/words/describe-hunted
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
-import { inTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const SERVERS = withImaginaryServers(catalogue);
@@ -48,9 +47,6 @@ async function hunted(
 
 const crashesOf = ({ nemeses }: RunOptions) =>
   nemeses.filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
-
-const holdsIn = (nemeses: RunOptions['nemeses']) =>
-  nemeses.reduce((sum, { name, options }) => sum + (name === 'stall' && options.at ? Number(options.rounds) : 0), 0);
 
 it('a hunt plays the classics first, in the same order for every seed, and says what it tested', async () => {
   const firstFaults = async (seed: number) =>
@@ -105,54 +101,6 @@ it('the classics that a run has left out come first in the next', async () => {
     number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, endsEarly);
   expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 3, /);
-});
-
-it('a server gets an audit after every episode', async () => {
-  const { requests } = await hunted(ETCD, { catalogue: SERVERS, runs: 5 });
-  expect(requests.map(({ playsAllEpisodes }) => playsAllEpisodes)).toEqual([true, true, true, true, undefined]);
-  expect(requests.map(({ options }) => options.audits)).toEqual([true, true, true, true, true]);
-  const { options: drawn } = requests[4] as RunRequest;
-  expect(new Set(crashesOf(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
-  // Episodes with several leaders or a restricted load have fewer.
-  const spared = drawn.nemeses.filter(({ options }) => options.after === 'leader' || options.load).map(episodeOf);
-  const others = { ...drawn, nemeses: drawn.nemeses.filter((each) => !spared.includes(episodeOf(each))) };
-  expect(crashesOf(others).length / episodesIn(others)).toSatisfy((share) => share > 0.5 && share < 1);
-});
-
-it('every second drawn episode of a server takes several leaders away, and holds have a bounded share', async () => {
-  const { requests } = await hunted(ETCD, { catalogue: SERVERS, runs: 5 });
-  const { nemeses } = (requests[4] as RunRequest).options;
-  const drawn = new Set(nemeses.filter(({ options }) => !options.load).map(episodeOf));
-  const successions = new Set(nemeses.filter(({ options }) => options.until === 'next').map(episodeOf));
-  expect(successions.size / drawn.size).toSatisfy((share) => share > 0.45 && share < 0.8);
-  expect(holdsIn(nemeses)).toBeLessThanOrEqual(12 + 4 * drawn.size);
-});
-
-it('a server without a leader gets bare quorums, and as many holds as it may', async () => {
-  const etcd = { ...find('system', 'etcd', SERVERS.systems), leaderless: true };
-  const { requests } = await hunted(ETCD, { catalogue: { ...SERVERS, systems: new Map([['etcd', etcd]]) }, runs: 5 });
-  const [opening = [], drawn = []] = [requests[1], requests[4]].map((each) => each?.options.nemeses);
-  const bare = (nemeses: RunOptions['nemeses']) => nemeses.filter(({ options }) => options.after === 'quorum');
-  expect(bare(opening).map(({ name }) => name)).toEqual(['kill', 'kill']);
-  expect(new Set(bare(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'partition']));
-  expect(holdsIn(drawn)).toSatisfy((holds) => holds > 300 && holds <= 12 + 8 * 48);
-});
-
-inTurn(it)('a server crashes as a single node in run 5, if its adapter says that one node is a cluster', async () => {
-  const { nodes: _, ...anySize } = ETCD;
-  const fifth = async (leastNodes: number | undefined, nodes?: number) => {
-    const { leastNodes: _, ...silent } = find('system', 'etcd', SERVERS.systems);
-    const etcd = leastNodes ? { ...silent, leastNodes } : silent;
-    const servers = { ...SERVERS, systems: new Map([['etcd', etcd]]) };
-    return (
-      (await hunted({ ...anySize, ...(nodes && { nodes }) }, { catalogue: servers, runs: 5 })).requests[4] as RunRequest
-    ).options;
-  };
-  const single = await fifth(1);
-  expect(single.nodes).toBe(1);
-  expect(crashesOf(single).map(({ name }) => name)).toEqual(['power', 'kill', 'power', 'power']);
-  expect((await fifth(undefined)).nodes).toBeGreaterThan(1);
-  expect((await fifth(1, 3)).nodes).toBe(3);
 });
 
 it('the episodes that a run has left out count as not played', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { EpisodeDrawer } from '../../../../../src/campaign/drawing/draw-episodes.js';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
 import { FAMILIES } from '../../../../../src/campaign/drawing/families.js';
 import { freshRun } from '../../../../../src/campaign/drawing/fresh-run.js';
@@ -8,8 +9,8 @@ import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notat
 import { drawSwarm, placeInTable, weighted } from '../../../../../src/campaign/drawing/swarm.js';
 import { withoutIdleCues } from '../../../../../src/campaign/drawing/telling-runs.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
-import { firstRun } from '../../../../../src/campaign/strategies/hunt/clusters/first-run.js';
-import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/clusters/workload-tour.js';
+import { firstRun } from '../../../../../src/campaign/strategies/hunt/episodes/first-run.js';
+import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/episodes/workload-tour.js';
 import { ofFewRuns, ofManyRuns } from '../../../../../src/campaign/strategies/hunt/horizon.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
@@ -43,7 +44,7 @@ describe('the table of families', () => {
     'gives each run a few families, and often brings a snapshot and a change of members together',
     async () => {
       const drawer = new RunDrawer(RAFT, catalogue);
-      const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.drawNamed(seed)));
+      const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.firstPossible(seed)));
       expect(new Set(drawn.map(({ families }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
       const alone = FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
       const mixed = drawn.filter(({ families }) => families.length > 1).flatMap(({ families }) => families);
@@ -74,14 +75,14 @@ describe('the table of families', () => {
   it('takes no family that needs a successor if two nodes have none', async () => {
     const table = [{ name: 'failover', weight: 1, needs: ['successor'], schedules: [[ELECTIONS]] }] as const;
     const familiesOf = async (nodes: number) =>
-      (await new RunDrawer({ ...RAFT, nodes }, catalogue, table).drawNamed(1)).families;
+      (await new RunDrawer({ ...RAFT, nodes }, catalogue, table).firstPossible(1)).families;
     expect([await familiesOf(2), await familiesOf(3)]).toEqual([[], ['failover']]);
   });
 
   it("lets a family's schedules take turns in consecutive runs", async () => {
     const schedules = Array.from({ length: 8 }, () => [{ ...ELECTIONS }]);
     const table = [{ name: 'elections', weight: 1, needs: [], schedules }];
-    const cluster = { has: () => true, suits: () => true, possible: await new RunDrawer(RAFT, catalogue).possible() };
+    const cluster = { has: () => true, possible: await new RunDrawer(RAFT, catalogue).possible() };
     const taken = new Set<unknown>();
     for (let run = 1; run <= 13; run++)
       taken.add((await drawSwarm(table, cluster, new Random(run), placeInTable(run, 1))).schedule[0]);
@@ -97,45 +98,30 @@ describe('the table of families', () => {
 });
 
 describe('the runs of a server', () => {
-  inTurn(it)('change their families as they go on, and have only the episodes that their cluster suits', async () => {
-    const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
-    const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
-    const drawn = await Promise.all(Array.from({ length: 12 }, (_, seed) => drawer.drawNamed(seed)));
-    expect(Math.min(...drawn.map(({ families }) => families.length))).toBeGreaterThan(5);
-    expect(drawn.filter(({ families }) => families[0] === 'snapshots').length).toBeGreaterThan(1);
-    const withMeetings = drawn.filter(({ families }) => families.includes('meetings'));
-    expect(withMeetings.length).toBeGreaterThan(1);
-    // A tiny limit is at most 16 times its least value.
-    for (const { run } of withMeetings) expect(Number(run.systemOptions.snapshotCount)).toBeLessThanOrEqual(2 * 16);
-  });
-
   it('soon try each workload without keys, those that race first', async () => {
     const raft = find('system', 'raft', catalogue.systems);
     const { offers } = find('system', 'etcd', catalogue.systems);
     const systems = new Map([['raft', { ...raft, offers }]]);
     const possible = await new RunDrawer(RAFT, { ...catalogue, systems }).possible();
-    const runs = await Promise.all(Array.from({ length: 30 }, (_, at) => tourOfWorkloads(possible, at + 1, 1)));
-    expect(runs[7]).toMatchObject({
+    const runs = await Promise.all(Array.from({ length: 30 }, (_, at) => tourOfWorkloads(possible, at, 1)));
+    expect(runs[1]).toMatchObject({
       workload: 'watch',
       rate: 150,
       nemeses: [{ name: 'pause' }, { name: 'partition' }],
     });
-    expect([...runs.slice(0, 5), runs[6], runs.at(-1)]).toEqual(Array(7).fill(undefined));
+    expect(runs.at(-1)).toBeUndefined();
 
     const restarted = runs.filter((run) => run?.nemeses.some(({ name }) => name === 'kill'));
-    expect(restarted[0]).toBe(runs[5]);
+    expect(restarted[0]).toBe(runs[0]);
     expect(restarted.map((run) => run?.workload)).toEqual(expect.arrayContaining(['watch', 'lock', 'registry']));
     for (const run of restarted) expect(Number(run?.systemOptions.snapshotEntries)).toBeLessThanOrEqual(32);
-    expect(runs[5]?.workloadOptions.compactions).toBe('0');
-    expect(msOf(runs[5]?.workloadOptions.life)).toBeGreaterThan(5000);
+    expect(runs[0]?.workloadOptions.compactions).toBe('0');
+    expect(msOf(runs[0]?.workloadOptions.life)).toBeGreaterThan(5000);
   });
 
-  inTurn(it)('change the leader under each restricted load, and draw long lives for watches and leases', async () => {
+  inTurn(it)('change the leader under reads alone, and draw long lives for watches and leases', async () => {
     const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
     const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
-    const runs = await Promise.all([1, 2, 3, 4, 5, 6].map((seed) => drawer.draw(seed)));
-    const loads = runs.flatMap(({ nemeses }) => nemeses.flatMap(({ options }) => options.load ?? []));
-    expect(new Set(loads)).toEqual(new Set(['reads', 'updates', 'none']));
     const { run: first } = await firstRun(await drawer.possible(), 1);
     expect(first.nemeses.filter(({ options }) => options.load === 'reads')).toHaveLength(1);
 
@@ -179,13 +165,12 @@ it('a schedule gets no option that the adapter keeps out of hunts', () => {
   expect(readsOf('etcd-raft')).not.toContain('lease');
 });
 
-it('the faults of guests follow the timeouts that a run has drawn', () => {
-  const { target } = new RunDrawer({ system: 'hashicorp-raft', systemOptions: {} }, catalogue);
+it('the faults of episodes follow the timeouts that a run has drawn', async () => {
+  const possible = await new RunDrawer({ system: 'hashicorp-raft', systemOptions: {} }, catalogue).possible();
+  const { target } = possible;
   const lastsMs = (electionTimeoutMs: string) => {
-    const systemOptions = { electionTimeoutMs };
-    const given = { nodes: 3, workload: target.workloadOf({ workload: 'register' }), schedule: [ELECTIONS] };
-    const run = freshRun(target, { ...given, hasDefaults: false, hasTinyLimits: false, systemOptions }, new Random(1));
-    return Number.parseInt(String(run.nemeses[0]?.options.duration), 10);
+    const run = { ...target.plain(1), systemOptions: { electionTimeoutMs } };
+    return msOf(new EpisodeDrawer({ run, families: [] }, possible).faultsOf([ELECTIONS], 0)[0]?.options.duration);
   };
   expect(lastsMs('4s') / lastsMs('1s')).toBeGreaterThan(2);
 });

@@ -10,10 +10,6 @@ import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 import type { Target } from '../../../drawing/target.js';
 
-/** The numbers of the tour's first runs, which the classics leave free. The others follow at once, because they are short. */
-const FIRST = 6;
-const SECOND = 8;
-
 const SHORT = { timeLimitMs: 4000, concurrency: 10 } as const;
 
 /** Operations a second: for a workload that says how it races, and for the others. */
@@ -37,15 +33,15 @@ type Visit = (workload: Workload, target: Target, seed: number) => Partial<RunOp
  * makes too few runs to draw each of them by chance. Each meets a snapshot and restarts. If it has watches or leases, it
  * gets another run in which their lives are short.
  *
- * @returns undefined if the run with this number is not one of these
+ * @returns undefined once each has had its turn
  */
 export async function tourOfWorkloads(
   possible: PossibleRuns,
-  number: number,
+  turn: number,
   seed: number,
 ): Promise<RunOptions | undefined> {
   const { target } = possible;
-  if (target.quarry.workload || target.quarry.nemeses || (number !== FIRST && number < SECOND)) return undefined;
+  if (target.quarry.workload || target.quarry.nemeses) return undefined;
   const plain = target.plain(seed);
   const workloads = target.workloads
     .filter((each) => each.onlyTogether && !withFewKeys(plain, each))
@@ -56,7 +52,7 @@ export async function tourOfWorkloads(
       visit,
     })),
   );
-  const due = tour[number === FIRST ? 0 : number - SECOND + 1];
+  const due = tour[turn];
   if (!due) return undefined;
   const { workload, visit } = due;
   const { recoveryMs, checkBudgetMs } = target.scale;

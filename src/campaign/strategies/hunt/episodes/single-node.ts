@@ -4,9 +4,6 @@ import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { sparseRun } from './sparse-run.js';
 
-/** The first run after the classics that the tour of workloads leaves free. */
-const NUMBER = 5;
-
 const SHORT = { nodes: 1, timeLimitMs: 3000, rate: 20, concurrency: 6 } as const;
 
 const CRASHES = ['unsynced', 'kill', 'power', 'unsynced'] as const;
@@ -15,15 +12,11 @@ const CRASHES = ['unsynced', 'kill', 'power', 'unsynced'] as const;
  * A run in which a single node crashes right after its acknowledgements. It is its own quorum, so it may commit by a
  * shortcut that no larger cluster takes. Only an adapter that declares `leastNodes: 1` gets it: others may never serve alone.
  *
- * @returns undefined if the run with this number is another
+ * @returns undefined after the first turn
  */
-export async function singleNode(
-  possible: PossibleRuns,
-  number: number,
-  seed: number,
-): Promise<RunOptions | undefined> {
+export async function singleNode(possible: PossibleRuns, turn: number, seed: number): Promise<RunOptions | undefined> {
   const { target } = possible;
-  if (number !== NUMBER || target.system.leastNodes !== 1 || !target.drawsSizes) return undefined;
+  if (turn > 0 || target.system.leastNodes !== 1 || !target.drawsSizes) return undefined;
   const run = sparseRun(target, { ...SHORT, seed, recoveryMs: target.scale.recoveryMs });
   const episodes: Episode[] = [];
   for (const crash of CRASHES) episodes.push({ nemeses: await auditLike(crash, run, possible) });

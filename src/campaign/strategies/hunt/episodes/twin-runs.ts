@@ -1,12 +1,9 @@
 import { within } from '../../../../core/kernel/bounds.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
-import { withEpisodes } from '../../../drawing/draw-episodes.js';
+import { TWINNED_LEADER } from '../../../drawing/classics.js';
+import { type InEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
 import { asMs } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { sparseRun } from './sparse-run.js';
-
-// A costly server may get only a few runs in a hunt. So if it is to have traitors, every second of its first runs has
-// twins. These need no measured pace, and the first one comes before the measurement.
 
 const LOAD = { timeLimitMs: 5000, recoveryMs: 60_000, rate: 4, concurrency: 12 } as const;
 
@@ -27,24 +24,17 @@ const RUNS: readonly (readonly Record<string, string>[])[] = [
   [{ start: 'first', stay: 'true' }],
 ];
 
-/** The number that a run would have in a hunt without twins. Undefined for one of the runs with twins. */
-export function amongOthers(number: number): number | undefined {
-  if (number > 2 * RUNS.length) return number - RUNS.length;
-  return number % 2 === 0 ? number / 2 : undefined;
-}
-
-/** The run with a number for which {@link amongOthers} is undefined. */
-export async function twinRun(possible: PossibleRuns, number: number, seed: number): Promise<RunOptions> {
+/** @param index the run's place in {@link RUNS} */
+export async function twinRun(possible: PossibleRuns, index: number, seed: number): Promise<InEpisodes> {
   const { target } = possible;
   const run = sparseRun(target, { ...LOAD, seed });
   const roundMs = within(ROUND.ms, ROUND.elections * (target.electionMs() ?? ROUND.slowElectionMs));
   const uncut = !(await possible.allows('byzantine', { cut: 'true' })) && { cut: 'false' };
-  const nemeses = (RUNS[(number - 1) / 2] ?? []).map((own) => ({
+  const nemeses = (RUNS[index] ?? []).map((own) => ({
     name: 'byzantine',
     options: { behaviour: 'twin', ...own, ...uncut, duration: asMs(roundMs), interval: '500ms' },
   }));
-  const lasting = nemeses.some(({ options }) => 'stay' in options);
-  if (lasting) return (await possible.tolerable({ ...run, nemeses, timeLimitMs: Math.round(roundMs) })) ?? run;
-  const episodes = nemeses.map((nemesis) => ({ nemeses: [nemesis] }));
-  return (await withEpisodes(run, episodes, possible)).run;
+  const episodes = nemeses.map((nemesis) => ({ nemeses: [nemesis], classic: TWINNED_LEADER.name }));
+  if (!nemeses.some(({ options }) => 'stay' in options)) return withEpisodes(run, episodes, possible);
+  return { run: (await possible.tolerable({ ...run, nemeses, timeLimitMs: Math.round(roundMs) })) ?? run, episodes };
 }

@@ -3,11 +3,11 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import { auditWith } from '../../../drawing/audits.js';
 import { isUnrestricted } from '../../../drawing/chosen-nemeses.js';
 import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL, PAUSED_LEADER, POWER_OF_ALL } from '../../../drawing/classics.js';
-import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
-import { changeOfLeader } from '../../../drawing/episode-loads.js';
+import { type Episode, type InEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
-import { briefly, drawNemesis } from '../../../drawing/schedules/notation.js';
+import { briefly, type DirectedSchedule, drawNemesis } from '../../../drawing/schedules/notation.js';
 import { type Sequences, sequencesFor } from '../../../drawing/schedules/sequences.js';
+import { changesOfLeader } from '../../../drawing/schedules/successions.js';
 import { MEASURED_FAULTS } from '../../../observers/timing.js';
 import { steadyFaultsFor } from '../steady-runs.js';
 import { sparseRun } from './sparse-run.js';
@@ -22,7 +22,7 @@ const FIRST_RUN = { seed: 1, timeLimitMs: 5000, recoveryMs: 60_000, rate: 2, con
 const TEMPO = 1.5;
 
 /** @param seed chooses the times of the episodes after those that measure. Undefined: the run has none. */
-export async function firstRun(possible: PossibleRuns, seed: number | undefined): ReturnType<typeof withEpisodes> {
+export async function firstRun(possible: PossibleRuns, seed: number | undefined): Promise<InEpisodes> {
   const { target, kinds } = possible;
   const { catalogue } = target;
   const run = sparseRun(target, FIRST_RUN);
@@ -61,15 +61,17 @@ async function laterEpisodes(
   random: Random,
   hasNoSuccessor: boolean,
 ): Promise<Episode[]> {
-  const paused = hasNoSuccessor ? [] : ((await possible.firstOf(PAUSED_LEADER.schedules)) ?? []);
-  const steps = briefly(paused).map((step) => drawNemesis(step, random, { tempo: TEMPO }));
+  const failover = async (schedules: readonly DirectedSchedule[]): Promise<RunOptions['nemeses']> =>
+    briefly((!hasNoSuccessor && (await possible.firstOf(schedules))) || [])
+      .map((step) => drawNemesis(step, random, { tempo: TEMPO }))
+      .map(({ name, options }) => ({ name, options }));
   const ofAll = ({ name }: Classic) => (possible.target.limitsCrashes ? undefined : name);
   return [
     { classic: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },
     { classic: ofAll(KILL_OF_ALL), nemeses: await auditWith('kill', run, possible) },
-    { classic: PAUSED_LEADER.name, nemeses: steps.map(({ name, options }) => ({ name, options })) },
+    { classic: PAUSED_LEADER.name, nemeses: await failover(PAUSED_LEADER.schedules) },
     // After the classics, because a cluster that refuses the reads ends its run.
-    { nemeses: await changeOfLeader('reads', run, possible) },
+    { nemeses: await failover(changesOfLeader('reads')) },
     // A server's hunt may make too few runs to give one to `steady-service`.
     { nemeses: steadyFaultsFor(possible, run)[0]?.episode(run.operationTimeoutMs) ?? [] },
   ];

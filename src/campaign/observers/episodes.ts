@@ -1,0 +1,78 @@
+import type { RunEvent } from '../../core/history/events.js';
+import { hash32 } from '../../core/kernel/hash.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { episodesIn, type RunRecord } from '../../results/store/run-record.js';
+import { type Failure, findingOf, nameOf } from '../../results/verdict/failure.js';
+import { provenAtUs } from '../../results/verdict/findings.js';
+
+/** An operation costs its client and the checkers about as much as this many system calls. */
+const CALLS_PER_OPERATION = 10;
+
+export interface Cost {
+  /** An estimate of CPU time, in system calls. It is the same on every machine. */
+  readonly work: number;
+  readonly wallMs: number;
+}
+
+export interface EpisodeYield extends Cost {
+  /** Hashes of the functions and kinds of log line that the run first reached in this episode. */
+  readonly reached: readonly number[];
+  /** The names of the failures that first showed in it. */
+  readonly failures: readonly string[];
+}
+
+/** What each part of a run cost and reached. */
+export interface Yields {
+  readonly start: Pick<EpisodeYield, 'work' | 'reached'>;
+  /** Each bears an equal part of the cost of the run's start and end. A run without episodes counts as one. */
+  readonly episodes: readonly EpisodeYield[];
+}
+
+/** Divides the cost, the coverage and the failures of a run among its episodes. */
+export class EpisodesObserver {
+  private readonly boundaries: (Cost & { readonly timeUs: Micros })[] = [];
+  private readonly beganMs = performance.now();
+  private operations = 0;
+
+  readonly onEvent = (event: RunEvent): void => {
+    if (event.kind === 'invoke') this.operations++;
+  };
+
+  readonly onEpisodeBoundary = (timeUs: Micros, systemCalls: number): void => {
+    this.boundaries.push({ timeUs, work: this.workWith(systemCalls), wallMs: performance.now() - this.beganMs });
+  };
+
+  /** @param firstUs when the run first reached each function and kind of log line */
+  conclude(record: RunRecord, firstUs: ReadonlyMap<string, Micros>, failures: readonly Failure[]): Yields {
+    const length = Math.max(1, episodesIn(record.options));
+    const [ready = { timeUs: 0, work: 0, wallMs: 0 }, ...ends] = this.boundaries;
+    const total = { work: this.workWith(Number.parseInt(record.facts.systemCalls ?? '0', 10)), wallMs: record.wallMs };
+    const boundary = (place: number): Cost => [ready, ...ends][place] ?? total;
+    const costOf = (place: number, unit: keyof Cost): number => {
+      const shared = total[unit] - (boundary(length)[unit] - ready[unit]);
+      return Math.max(0, boundary(place + 1)[unit] - boundary(place)[unit] + shared / length);
+    };
+    const placeAt = (timeUs: Micros): number => Math.min(length - 1, ends.filter((end) => end.timeUs < timeUs).length);
+    const reachedIn = (place: number | 'start'): number[] =>
+      [...firstUs].flatMap(([sign, timeUs]) =>
+        (timeUs < ready.timeUs ? 'start' : placeAt(timeUs)) === place ? hash32(sign, 0) : [],
+      );
+    const placeOf = (failure: Failure): number => {
+      const anomaly = findingOf(record.checks, failure)?.anomaly;
+      return anomaly ? placeAt(provenAtUs(anomaly)) : length - 1;
+    };
+    return {
+      start: { work: ready.work, reached: reachedIn('start') },
+      episodes: Array.from({ length }, (_, place) => ({
+        work: costOf(place, 'work'),
+        wallMs: costOf(place, 'wallMs'),
+        reached: reachedIn(place),
+        failures: failures.filter((failure) => placeOf(failure) === place).map(nameOf),
+      })),
+    };
+  }
+
+  private workWith(systemCalls: number): number {
+    return systemCalls + CALLS_PER_OPERATION * this.operations;
+  }
+}

@@ -1,0 +1,145 @@
+import { Random } from '../../../../core/kernel/random.js';
+import { isFileOperation } from '../../../../core/ports/file-operations.js';
+import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
+import { triedFilesOf } from '../../../../results/store/file-operations.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import { type Sources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
+import { find } from '../../../../run/catalogue/catalogue.js';
+import type { RunSummary } from '../../../run-summary.js';
+import { Avoidance } from '../avoidance.js';
+import type { Hunt, Search } from '../clusters/hunted-cluster.js';
+import { stillRare } from '../follow-ups/rare-assertions.js';
+import type { PlayedClassics } from '../played-classics.js';
+import { singleFaults } from './combinations.js';
+import type { Opening } from './opening.js';
+import { type Plan, planOf, RunPlanner } from './run-planner.js';
+import { sourcesFor } from './sources.js';
+import { type Origin, tallyPlanned, tallyRun } from './tally.js';
+
+const STANDARD = 'standard-scenarios';
+
+/**
+ * Run n learns from the runs up to n - lag, and waits for them. So a seed gives the same runs on any number of threads. The
+ * lag is a `share` of n: the first runs teach at once, and a long hunt keeps many threads busy.
+ */
+const LAG = { least: 2, share: 0.4, most: 24 } as const;
+
+interface Learned {
+  readonly sources: Sources;
+  readonly files: CampaignRecord['fileOperations'];
+}
+
+/** Chooses the runs of a server in the simulator: the opening, and then episodes from the sources. */
+export class EpisodeSearch implements Search {
+  private readonly avoidance: Avoidance;
+  /** The tally after the last run that the next one learns from. */
+  private settled: Learned;
+  /** The later runs by their number, and the tally after those that have ended. */
+  private readonly recent = new Map<number, { readonly origins: readonly Origin[]; tally?: Learned }>();
+  private isSurveyed = false;
+
+  constructor(
+    private readonly hunt: Hunt,
+    private readonly opening: Opening,
+    private readonly classics: PlayedClassics,
+    private readonly record: CampaignRecord,
+  ) {
+    // A run that repeats a failure is costly, so a failure teaches as soon as it is counted.
+    this.avoidance = new Avoidance(hunt, record, 1, () => true);
+    this.settled = { sources: sumOfSources([record.sources]), files: record.fileOperations };
+  }
+
+  isReady(number: number): boolean {
+    return this.hunt.state.lastRun >= this.lastTeacherOf(number);
+  }
+
+  async choose(number: number, seed: number): Promise<RunOptions> {
+    const { avoidance, classics } = this;
+    const sources = this.tallyBefore(number);
+    if (number > this.opening.measuring && !this.isSurveyed) await this.survey();
+    const standard = await this.opening.draw(number, seed, classics, sources.startCost);
+    const { run, origins } = standard ? planOf(STANDARD, standard.run) : await this.plan(number, seed, sources);
+    const left = number === this.opening.measuring ? run : await avoidance.ofWholeRun(number, seed, run);
+    if (standard && left.nemeses.length === run.nemeses.length)
+      classics.expect(
+        number,
+        standard.episodes.map(({ classic }) => classic),
+      );
+    this.recent.set(number, { origins });
+    const crashesAtFiles = left.nemeses.some(({ options }) => isFileOperation(String(options.at)));
+    return crashesAtFiles ? { ...left, triedFiles: triedFilesOf(this.settled.files) } : left;
+  }
+
+  learn(number: number, run: RunSummary): void {
+    const { record } = this;
+    const { state } = this.hunt;
+    const planned = this.recent.get(number);
+    if (!planned) return;
+    const { sources, novel } = tallyRun(record.sources, run, (episode) => planned.origins[episode - 1] as Origin);
+    record.sources = sources;
+    planned.tally = { sources, files: record.fileOperations };
+    this.avoidance.learn(number, run);
+    state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];
+    const cameTrue = run.verdict === 'invalid' ? [] : stillRare(run.cameTrue ?? [], state.leads);
+    // In the first run, everything is new.
+    const varied = number > this.opening.measuring && run.options.audits ? novel : [];
+    if (cameTrue.length + varied.length > 0)
+      state.leads.push({ run: number, options: run.options, cameTrue, novel: varied });
+  }
+
+  private lastTeacherOf(number: number): number {
+    const { shards } = this.hunt;
+    const { measuring } = this.opening;
+    const lag = Math.max(LAG.least * shards, Math.min(LAG.most * shards, Math.ceil(LAG.share * number)));
+    return number > measuring ? Math.max(measuring, number - lag) : 0;
+  }
+
+  private tallyBefore(number: number): Sources {
+    for (const [earlier, { tally }] of this.recent) {
+      if (earlier > this.lastTeacherOf(number)) break;
+      this.settled = tally ?? this.settled;
+      this.recent.delete(earlier);
+    }
+    return tallyPlanned(
+      this.settled.sources,
+      [...this.recent.values()].flatMap(({ origins }) => origins),
+    );
+  }
+
+  private async plan(number: number, seed: number, sources: Sources): Promise<Plan> {
+    const { drawer, state } = this.hunt;
+    const leads = state.leads.filter(({ run }) => run <= this.lastTeacherOf(number));
+    const given = { drawer, seed, leads, shard: (this.record.shard?.index ?? 1) - 1 };
+    // The user's nemeses may leave only the faults that repeat a failure, or none at all.
+    for (const avoiding of [
+      (run: RunOptions) => this.avoidance.of(number, seed, run),
+      async (run: RunOptions) => run,
+    ]) {
+      const plan = await new RunPlanner({ ...given, avoiding }, sources).plan();
+      if (plan) return plan;
+    }
+    return planOf('random-runs', await drawer.draw(seed));
+  }
+
+  /** Notes what the sources have for this cluster, so that the report can say what was never tried. */
+  private async survey(): Promise<void> {
+    const { drawer } = this.hunt;
+    const { target } = drawer;
+    const cluster = await drawer.clusterOf(target.plain(0));
+    const context = { ...cluster, drawer, seed: 0, random: new Random(0), leads: [], tried: () => 0 };
+    const parts: SourcesPart[] = [];
+    for (const source of sourcesFor(target)) {
+      const scenarios: string[] = [];
+      for (const { name, schedule } of (await source.scenarios?.(context)) ?? [])
+        if (name && !scenarios.includes(name) && (await cluster.possible.firstOf([schedule]))) scenarios.push(name);
+      if (scenarios.length > 0) parts.push({ bySource: { [source.name]: { scenarios } } });
+    }
+    for (const { name, options } of await singleFaults(cluster.possible)) {
+      const nemesis = find('nemesis', name, target.catalogue.nemeses);
+      const [kind] = nemesis.needs(nemesis.options.parse(options));
+      if (kind) parts.push({ faults: { [kind]: 0 } });
+    }
+    this.record.sources = sumOfSources([this.record.sources, ...parts]);
+    this.isSurveyed = true;
+  }
+}

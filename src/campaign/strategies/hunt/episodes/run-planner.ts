@@ -1,0 +1,141 @@
+import { Random } from '../../../../core/kernel/random.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { Sources } from '../../../../results/store/sources.js';
+import { drawAuditCrash } from '../../../drawing/audits.js';
+import { type Episode, EpisodeDrawer, numbered, withEpisodes, withFewKeys } from '../../../drawing/draw-episodes.js';
+import { onlyFamily } from '../../../drawing/families.js';
+import { type Outline, wishesOf } from '../../../drawing/fresh-run.js';
+import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
+import type { Scenario, Source, SourceContext } from './source.js';
+import { sourcesFor } from './sources.js';
+import { episodeNumbers, type Origin, tallyPlanned, usualWork } from './tally.js';
+
+/** Enough to pay for a run's start and end. With more, a hunt would try fewer clusters and options. */
+const EPISODES = 8;
+
+/** The name under which the runs with episodes of several sources are counted. */
+const MIXED_RUNS = 'mixed runs';
+
+/** A run, and the origin of each of its episodes. */
+export interface Plan {
+  readonly run: RunOptions;
+  readonly origins: readonly Origin[];
+}
+
+interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
+  /** Shards begin at different clusters. */
+  readonly shard: number;
+  /** Leaves out what would repeat a failure. */
+  readonly avoiding: (run: RunOptions) => Promise<RunOptions>;
+}
+
+/** The plan of a run whose episodes all come from one source. */
+export function planOf(source: string, run: RunOptions): Plan {
+  return { run, origins: episodeNumbers(run).map((_, place) => ({ source, names: place === 0 ? [source] : [] })) };
+}
+
+/**
+ * Plans one run. Each episode comes from the source that is furthest behind its share of the time. The first one chooses
+ * the system's options, so a source that suits few runs soon gets one of its own.
+ */
+export class RunPlanner {
+  private readonly random: Random;
+  private readonly outline: Pick<Outline, 'nodes' | 'workload'>;
+  private readonly episodes: (Episode & Origin)[] = [];
+  /** Undefined before the first episode. */
+  private begun: EpisodeDrawer | undefined;
+
+  constructor(
+    private readonly given: Given,
+    private sources: Sources,
+  ) {
+    const { target } = given.drawer;
+    const plain = target.plain(0);
+    const main = target.workloadOf(plain);
+    const sizes = target.sizes();
+    const turn = given.shard + (sources.tried[MIXED_RUNS] ?? 0);
+    // Workloads with keys come first, because their sparse load is cheaper.
+    const others = target.workloads
+      .filter((each) => each !== main)
+      .sort((left, right) => Number(!withFewKeys(plain, left)) - Number(!withFewKeys(plain, right)));
+    const workload = (turn % 2 === 0 && others[(turn / 2) % others.length]) || main;
+    this.outline = { nodes: sizes[turn % sizes.length] ?? plain.nodes, workload };
+    this.random = new Random(given.seed).fork('sources');
+  }
+
+  /** Undefined if no source has anything for the cluster. */
+  async plan(): Promise<Plan | undefined> {
+    for (const source of this.dueSources()) {
+      const context = await this.context();
+      const run = await source.run?.(context, context.tried(source.name));
+      if (run) return planOf(source.name, run);
+      if (await this.addFrom(source)) break;
+    }
+    if (!this.begun) return undefined;
+    for (let place = 1; place < EPISODES; place++)
+      for (const source of this.dueSources()) if (await this.addFrom(source)) break;
+    const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.given.drawer.possible());
+    return episodes.length > 0 ? { run, origins: episodes } : undefined;
+  }
+
+  /** The one that would have had least of its share after one more episode comes first. */
+  private dueSources(): Source[] {
+    const { sources, given, random } = this;
+    const used = ({ name, share }: Source): number =>
+      ((sources.bySource[name]?.work ?? 0) + usualWork(sources) / 2) / share;
+    return random.shuffle(sourcesFor(given.drawer.target)).sort((left, right) => used(left) - used(right));
+  }
+
+  private async context(): Promise<SourceContext> {
+    const { given, random, begun, outline } = this;
+    const cluster = await given.drawer.clusterOf(begun?.run ?? { ...outline, workload: outline.workload.name });
+    return { ...given, ...cluster, random, tried: (name) => this.sources.tried[name] ?? 0 };
+  }
+
+  /** Adds the least tried of the source's scenarios that the run can have in full. Returns false if there is none. */
+  private async addFrom(source: Source): Promise<boolean> {
+    const context = await this.context();
+    const { possible, random } = context;
+    for (const scenario of leastTriedFirst((await source.scenarios?.(context)) ?? [], context)) {
+      const { schedule } = scenario;
+      if (!(await possible.firstOf([schedule]))) continue;
+      const drawer = this.begun ?? (await this.beginWith(schedule));
+      if (!drawer.suits(schedule)) continue;
+      const faults = drawer.faultsOf(schedule, this.episodes.length);
+      const alone = await possible.tolerable({ ...drawer.run, nemeses: numbered([{ nemeses: faults }]) });
+      if (!alone || (await this.given.avoiding(alone)).nemeses.length < faults.length) continue;
+      const nemeses = await drawer.audited(faults, drawAuditCrash(faults, this.sources.startCost, random));
+      const origin = { source: source.name, names: [...namesOf(scenario), ...(this.begun ? [] : [MIXED_RUNS])] };
+      this.episodes.push({ nemeses, ...origin });
+      this.sources = tallyPlanned(this.sources, [origin]);
+      this.begun = drawer;
+      return true;
+    }
+    return false;
+  }
+
+  private async beginWith(schedule: DirectedSchedule): Promise<EpisodeDrawer> {
+    const { outline } = this;
+    const { drawer, seed } = this.given;
+    const nodes = Math.max(outline.nodes, wishesOf(schedule).nodes ?? 0);
+    const families = onlyFamily([schedule.map((nemesis) => ({ ...nemesis, nodes }))]);
+    return new EpisodeDrawer(await drawer.firstPossible(seed, { families, outline }), await drawer.possible(), {
+      startCost: this.sources.startCost,
+    });
+  }
+}
+
+function namesOf({ name, parts }: Scenario): readonly string[] {
+  return name === undefined ? parts : [name, ...parts];
+}
+
+function leastTriedFirst(scenarios: readonly Scenario[], { random, tried }: SourceContext): Scenario[] {
+  return random.shuffle(scenarios).sort((left, right) => {
+    const others = namesOf(right).map(tried);
+    return (
+      namesOf(left)
+        .map((name, place) => tried(name) - (others[place] ?? 0))
+        .find(Boolean) ?? 0
+    );
+  });
+}

@@ -1,0 +1,35 @@
+import type { Random } from '../../../../core/kernel/random.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { HuntState } from '../../../../results/store/strategy-states.js';
+import type { RunDrawer } from '../../../drawing/draw-run.js';
+import type { Cluster } from '../../../drawing/families.js';
+import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
+
+/** Proposes episodes, or whole runs if they need a cluster or a workload of their own. */
+export interface Source {
+  readonly name: string;
+  /** Its part of the CPU time, relative to the other sources that have something for the cluster. */
+  readonly share: number;
+  /** The search takes the least tried one that is possible. */
+  scenarios?(context: SourceContext): readonly Scenario[] | Promise<readonly Scenario[]>;
+  /** @param turn how many runs the source has had */
+  run?(context: SourceContext, turn: number): Promise<RunOptions | undefined>;
+}
+
+export interface Scenario {
+  /** How reports call it. Several scenarios may have one name. Absent: they do not list it. */
+  readonly name?: string;
+  /** What else is counted. Among scenarios whose names were tried equally often, the first part decides, and so on. */
+  readonly parts: readonly string[];
+  readonly schedule: DirectedSchedule;
+}
+
+export interface SourceContext extends Cluster {
+  readonly drawer: RunDrawer;
+  readonly seed: number;
+  readonly random: Random;
+  /** The earlier runs that reached something new. */
+  readonly leads: HuntState['leads'];
+  /** How many episodes have had this name or part. */
+  tried(name: string): number;
+}

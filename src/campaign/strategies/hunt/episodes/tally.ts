@@ -1,0 +1,75 @@
+import { episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
+import { type Sources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
+import type { RunSummary } from '../../../run-summary.js';
+
+/** Where an episode comes from, and the names under which it counts as tried. */
+export interface Origin {
+  readonly source: string;
+  readonly names: readonly string[];
+}
+
+/** Beyond this many, a program's log lines must be random, and guide nothing. */
+const MOST_REACHED = 50_000;
+
+/** The numbers of the run's episodes. A run without any counts as one. */
+export function episodeNumbers({ nemeses }: RunOptions): number[] {
+  const numbers = [...new Set(nemeses.map(episodeOf))].filter((number) => number > 0);
+  return numbers.length > 0 ? numbers : [1];
+}
+
+/** Adds a finished run to the tally. Also returns its episodes that reached new coverage. */
+export function tallyRun(
+  before: Sources | undefined,
+  { options, yields, counts }: RunSummary,
+  originOf: (episode: number) => Origin,
+): { sources: Sources; novel: { episode: number; points: number }[] } {
+  const reached = new Set(before?.reached);
+  const found = Object.values(before?.bySource ?? {}).flatMap(({ finds }) => finds);
+  const newAmong = (points: readonly number[] = []): number[] =>
+    reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
+  const episodes = episodeNumbers(options).map((episode, place) => {
+    const { work = 0, wallMs = 0, failures = [], reached: all } = yields?.episodes[place] ?? {};
+    const { source, names } = originOf(episode);
+    const points = newAmong(all);
+    const finds = failures.filter((name) => !found.includes(name));
+    const part: SourcesPart = {
+      // A run that did not start must cost something too, or its source would stay due.
+      bySource: {
+        [source]: { episodes: 1, work: work || usualWork(before), wallMs, newCoverage: points.length, finds },
+      },
+      tried: triedOnce(names),
+      reached: points,
+    };
+    // A variation of a failing episode would find the same failure again.
+    return { part, novel: points.length > 0 && failures.length === 0 ? [{ episode, points: points.length }] : [] };
+  });
+  const whole: SourcesPart = {
+    faults: Object.fromEntries(Object.entries(counts.faults).map(([kind, { confirmed }]) => [kind, confirmed])),
+    reached: newAmong(yields?.start.reached),
+    startCost: yields?.start.work && yields.episodes[0]?.work ? yields.start.work / yields.episodes[0].work : undefined,
+  };
+  return {
+    sources: sumOfSources([before, ...episodes.map(({ part }) => part), whole]),
+    novel: episodes.flatMap(({ novel }) => novel),
+  };
+}
+
+/** Adds episodes that have not ended, at the cost that those of their sources usually have. */
+export function tallyPlanned(before: Sources, origins: readonly Origin[]): Sources {
+  const planned = origins.map(({ source, names }) => ({
+    bySource: { [source]: { episodes: 1, work: usualWork(before, source) } },
+    tried: triedOnce(names),
+  }));
+  return sumOfSources([{ ...before, reached: [] }, ...planned]);
+}
+
+/** The mean work of an episode of this source, or of any source if it has had none. */
+export function usualWork(sources: Sources | undefined, source = ''): number {
+  const own = sources?.bySource[source];
+  const all = own?.episodes ? [own] : Object.values(sources?.bySource ?? {});
+  return all.reduce((sum, { work }) => sum + work, 0) / all.reduce((sum, { episodes }) => sum + episodes, 0) || 1;
+}
+
+function triedOnce(names: readonly string[]): Sources['tried'] {
+  return Object.fromEntries(names.map((name) => [name, 1]));
+}

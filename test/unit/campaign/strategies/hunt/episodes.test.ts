@@ -1,0 +1,169 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { RunRequest } from '../../../../../src/campaign/run-request.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
+import { episodeNumbers } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
+import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import type { System } from '../../../../../src/core/contracts/system.js';
+import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
+import { episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
+import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
+import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
+import { smallEnvironment } from '../../../../support/small-campaign.js';
+
+type Nemeses = RunOptions['nemeses'];
+
+const SERVERS = withImaginaryServers(await loadCatalogue('.'));
+const ETCD = {
+  system: 'etcd',
+  systemOptions: {},
+  backend: 'sim',
+  workload: { name: 'register', options: {} },
+  seed: 1,
+};
+
+interface Setup extends Partial<SearchEnvironment> {
+  readonly options?: Partial<SearchOptions>;
+  readonly adapter?: Partial<System>;
+  readonly startWork?: number;
+}
+
+const episodeIn = ({ nemeses }: RunOptions, number: number): Nemeses =>
+  nemeses.filter((each) => episodeOf(each) === number);
+const nemesesOf = (runs: readonly RunOptions[]): Nemeses => runs.flatMap(({ nemeses }) => nemeses);
+const crashesOf = (runs: readonly RunOptions[]): Nemeses =>
+  nemesesOf(runs).filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
+
+/** A hunt of fake runs. Membership changes cost five times as much as other episodes, and only episode 3 of run 2 reaches new code. */
+async function hunted({ options, adapter, startWork = 10, jobs = 1, ...environment }: Setup) {
+  const runs: RunOptions[] = [];
+  const perform = (_: number, { number = 0, options: run, measures }: RunRequest) => {
+    runs[number - 1] = run;
+    const episodes = episodeNumbers(run).map((episode) => ({
+      work: episodeIn(run, episode).some(({ name }) => name === 'membership') ? 500 : 100,
+      wallMs: 1000,
+      reached: number >= 2 && episode === 3 ? [7, 8] : [],
+      failures: number >= 2 && episode === 4 ? ['lost-write'] : [],
+    }));
+    return {
+      ...(measures && { calibration: { answerMs: 7, electionMs: 400 } }),
+      fileOperations: { 'rename:/data/db': { seen: 2, crashes: 1 }, 'create:/data/#.log': { seen: 1, crashes: 0 } },
+      yields: { start: { work: startWork, reached: [7] }, episodes },
+    };
+  };
+  const catalogue = {
+    ...SERVERS,
+    systems: new Map([['etcd', { ...find('system', 'etcd', SERVERS.systems), ...adapter }]]),
+  };
+  const pool = imaginaryPool(jobs, () => 'valid', perform);
+  const { record } = await hunt({ ...ETCD, ...options }, await smallEnvironment({ catalogue, pool, ...environment }));
+  return { record, runs, bySource: record.sources?.bySource ?? {} };
+}
+
+let long: Awaited<ReturnType<typeof hunted>>;
+
+beforeEach(async () => {
+  long ??= await hunted({ runs: 40 });
+}, 120_000);
+
+describe('the sources of episodes', () => {
+  it('share the work, and not the number of episodes', () => {
+    const { 'member-changes': costly, 'thread-pauses': cheap } = long.bySource;
+    expect(Number(costly?.work) / Number(cheap?.work)).toSatisfy((ratio) => ratio > 0.7 && ratio < 1.4);
+    expect(Number(cheap?.episodes) / Number(costly?.episodes)).toBeGreaterThan(3);
+  });
+
+  it('have tried each fault and each size of cluster after twenty runs', () => {
+    const early = long.runs.slice(0, 20);
+    const faults = nemesesOf(early).map(({ name, options }) => options.kind ?? name);
+    expect(faults).toEqual(expect.arrayContaining(['full', 'sync-error', 'reset', 'reorder', 'rate', 'transfer']));
+    expect(new Set(early.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 4, 5, 7]));
+  });
+
+  it('repeat no pair of a fault and a state while others are untried', () => {
+    const { scenarios = [], episodes } = long.bySource['faults-in-states'] ?? {};
+    expect(scenarios.filter((name) => long.record.sources?.tried[name])).toHaveLength(Number(episodes));
+  });
+
+  it('give a scenario that needs a snapshot only to a run with short logs', () => {
+    const joining = long.runs.filter(({ nemeses }) => nemeses.some(({ options }) => options.cue === 'join'));
+    expect(joining.length).toBeGreaterThan(0);
+    for (const { systemOptions } of joining) expect(Number(systemOptions.snapshotCount)).toBeLessThanOrEqual(32);
+  });
+
+  it('change the leader under each restricted load', () => {
+    expect(new Set(nemesesOf(long.runs).flatMap(({ options }) => options.load ?? []))).toEqual(
+      new Set(['reads', 'updates', 'none']),
+    );
+  });
+
+  it('vary an episode with new coverage within six runs, and give the same runs on any number of threads', async () => {
+    const { record, runs, bySource } = await hunted({ runs: 6, jobs: 4 });
+    expect(bySource.variations?.episodes).toBeGreaterThan(0);
+    expect(record.sources?.tried['episode 3 of run 2']).toBe(bySource.variations?.episodes);
+    expect(runs).toEqual(long.runs.slice(0, 6));
+    expect((await hunted({ runs: 14, jobs: 8 })).runs).toEqual(long.runs.slice(0, 14));
+  });
+
+  it('tell each run at which file operations earlier runs have crashed', () => {
+    const counts = long.runs.flatMap(({ triedFiles }) => triedFiles?.['rename:/data/db'] ?? []);
+    expect(Number(counts.at(-1))).toBeGreaterThan(Number(counts[0]));
+    expect(describeHunted(long.record).join()).toContain('a crash at 1 of 2 file operations');
+    expect(renderCampaignHtml(long.record)).toContain('create:/data/#.log');
+  });
+
+  it('can be switched off', async () => {
+    const { bySource } = await hunted({ runs: 5, options: { without: ['many-faults'] } });
+    expect(Object.keys(bySource)).toContain('lagging-nodes');
+    expect(Object.keys(bySource)).not.toContain('many-faults');
+  });
+
+  it('go on with their counts in a resumed hunt, and begin to count in one of an older version', async () => {
+    const total = ({ bySource }: typeof long) =>
+      Object.values(bySource).reduce((sum, { episodes }) => sum + episodes, 0);
+    const { sources: _, ...older } = long.record;
+    const resumed = await hunted({ runs: 1, earlier: long.record });
+    expect(total(resumed) - total(long)).toBe(episodeNumbers(resumed.runs[40] as RunOptions).length);
+    expect(total(await hunted({ runs: 2, earlier: older }))).toBeGreaterThan(6);
+  });
+
+  it('get credit only for what they were the first to reach or find, and the report lists what they never tried', () => {
+    const credited = Object.entries(long.bySource).filter(
+      ([, { newCoverage, finds }]) => newCoverage + finds.length > 0,
+    );
+    expect(credited).toMatchObject([['standard-scenarios', { newCoverage: 1, finds: ['lost-write'] }]]);
+    expect(renderCampaignHtml(long.record)).toMatch(/standard-scenarios.*?lost-write/s);
+    expect(renderCampaignHtml(long.record)).toMatch(/<li>disk:kind=full at /);
+    // The fake runs confirm only kills and pauses.
+    expect(describeHunted(long.record).join()).toMatch(/Never tried: \d+ of \d+ .* took effect: .*disk-full/);
+    expect(describeHunted(long.record).join()).not.toMatch(/took effect: .*kill/);
+  });
+});
+
+describe('the audits of episodes', () => {
+  it('crash all nodes less often if a start is costly', async () => {
+    const shareIn = ({ runs }: typeof long) => {
+      const drawn = runs.slice(2, 14).filter(({ nodes }) => nodes > 1);
+      return crashesOf(drawn).length / drawn.reduce((sum, run) => sum + episodesIn(run), 0);
+    };
+    expect(new Set(crashesOf(long.runs).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
+    expect(shareIn(long)).toSatisfy((share) => share > 0.3 && share < 0.8);
+    expect(shareIn(await hunted({ runs: 14, startWork: 500 }))).toSatisfy((share) => share > 0 && share < 0.25);
+  });
+
+  it('leave bare quorums if the server has no leader', async () => {
+    const { runs } = await hunted({ runs: 12, adapter: { leaderless: true } });
+    const bare = (some: RunOptions[]) =>
+      nemesesOf(some).flatMap(({ name, options }) => (options.after === 'quorum' ? name : []));
+    expect(bare(runs.slice(1, 2))).toEqual(['kill', 'kill']);
+    expect(new Set(bare(runs.slice(2)))).toEqual(new Set(['kill', 'partition']));
+  });
+
+  it('crash a single node in one run, if its adapter says that one node is a cluster and the user gives no size', async () => {
+    const single = ({ runs }: typeof long) => runs.filter(({ nodes }) => nodes === 1);
+    expect(crashesOf(single(long)).map(({ name }) => name)).toEqual(['power', 'kill', 'power', 'power']);
+    const runs = 1 + long.runs.findIndex(({ nodes }) => nodes === 1);
+    expect(single(await hunted({ runs: runs + 2, adapter: { leastNodes: 2 } }))).toEqual([]);
+    expect(single(await hunted({ runs: runs + 2, options: { nodes: 3 } }))).toEqual([]);
+  });
+});
