@@ -1,4 +1,14 @@
-import { defineWorkload, durationMs, leasedLocks, numberOption, type Operation, z } from 'assay/plugin';
+import {
+  defineWorkload,
+  durationMs,
+  ENDED_LEASES,
+  EndedLeases,
+  endedLeases,
+  leasedLocks,
+  numberOption,
+  type Operation,
+  z,
+} from 'assay/plugin';
 
 /** A lock that some client holds. */
 interface Holding {
@@ -26,18 +36,29 @@ export default defineWorkload({
     hold: durationMs(0).describe(
       'how long each holder keeps using its lock without renewing it; a value above `ttl` lets two clients hold the same lock, even with a correct server',
     ),
+    ended: numberOption(0, { min: 0, max: 0.9 })
+      .meta({ drawn: false })
+      .describe('share of operations on further leases, which clients give up and then use again'),
   }),
   needs: ['acquire', 'renew', 'release'],
   uses: ['hold'],
   onlyTogether: true,
-  ignores: ({ hold }) => ({ renewals: hold > 0 && 'clients do not renew locks when `hold` is set' }),
-  create({ options, random }) {
+  ifOffered: [ENDED_LEASES],
+  ignores: ({ hold }, { offers }) => ({
+    ended: !offers.includes(ENDED_LEASES.offer) && 'the system does not offer ended-leases',
+    renewals: hold > 0 && 'clients do not renew locks when `hold` is set',
+  }),
+  create({ options, random, offers }) {
+    const ended = offers?.includes(ENDED_LEASES.offer) === false ? 0 : options.ended;
     const locks = Array.from({ length: Math.ceil(options.locks) }, (_, index) => `lock${index + 1}`);
     /** The locks that clients hold, as a queue: the holder that acted last is at the end. */
     const held: Holding[] = [];
-    const acquire = (): Operation => ({ f: 'acquire', key: random.pick(locks), value: { ttlMs: options.ttl } });
+    const acquire = (key = random.pick(locks)): Operation => ({ f: 'acquire', key, value: { ttlMs: options.ttl } });
+    const givenUp = new EndedLeases(random.fork('ended'), () => acquire('lock0'), 'release');
     return {
       next() {
+        const careless = givenUp.next(ended);
+        if (careless) return careless;
         const holding = random.chance(options.tries) ? undefined : held.shift();
         if (holding === undefined) return acquire();
         const { lock: key, lease } = holding;
@@ -53,13 +74,15 @@ export default defineWorkload({
         // Sometimes skip the release, like a holder that crashes.
         return options.hold > 0 || random.chance(0.5) ? { f: 'release', key, value } : acquire();
       },
-      learn({ f, key: lock = '', value }, outcome) {
+      learn(operation, outcome) {
+        if (givenUp.learn(operation, outcome)) return;
+        const { f, key: lock = '', value } = operation;
         if (f === 'hold') held.push({ lock, lease: leaseSchema.parse(value).lease, hasStood: true });
         if (f !== 'acquire' || outcome.type !== 'ok') return;
         held.push({ lock, lease: leaseSchema.parse(outcome.value).lease, hasStood: false });
       },
       finalReads: () => [],
-      checkers: () => [leasedLocks()],
+      checkers: () => [leasedLocks(), ...(ended > 0 ? [endedLeases()] : [])],
     };
   },
 });

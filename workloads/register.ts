@@ -1,13 +1,20 @@
 import {
   BoundaryValues,
+  DeletedKeys,
   defineWorkload,
+  LARGE_BYTES,
+  LargeValues,
   linearizability,
   numberOption,
   RotatingKeys,
   survivingWrites,
   type Value,
+  withLargeValues,
   z,
 } from 'assay/plugin';
+
+/** The default of an adapter's `mostValueBytes`. It exceeds buffers and length fields of 64 KiB. */
+const USUAL_BYTES = 100_000;
 
 export default defineWorkload({
   name: 'register',
@@ -26,22 +33,55 @@ export default defineWorkload({
       .describe(
         'which values clients write: unique (a new value each time), few (only five different values), or boundary (edge-case keys and values such as 0, "" and 2^53)',
       ),
+    deletes: numberOption(0, { min: 0, max: 1 })
+      .meta({ drawn: false })
+      .describe('share of operations on further registers, which clients write, delete and read'),
+    large: numberOption(0, { min: 0, max: 1 })
+      .meta({ drawn: false })
+      .describe('share of operations on three further registers, which hold large values'),
+    bytes: z.coerce
+      .number()
+      .min(LARGE_BYTES.min)
+      .max(LARGE_BYTES.max)
+      .optional()
+      .describe("size of the largest value; the default is the adapter's `mostValueBytes`"),
   }),
   needs: ['read', 'write'],
   uses: ['cas'],
-  ignores: (_, { offers }) => ({ cas: !offers.includes('cas') && 'the system does not offer cas' }),
-  create({ options, random, offers, promise = 'linearizable' }) {
+  ifOffered: [
+    { offer: 'delete', options: { deletes: '0.2' }, tests: 'whether deleted keys return' },
+    {
+      offer: 'large-values',
+      options: { large: '0.08' },
+      share: 0.3,
+      tests: 'values that fill log segments and snapshot chunks',
+      isUsedBy: ({ value }) => typeof value === 'string',
+    },
+  ],
+  ignores: ({ large }, { offers }) => ({
+    cas: !offers.includes('cas') && 'the system does not offer cas',
+    deletes: !offers.includes('delete') && 'the system does not offer delete',
+    large: !offers.includes('large-values') && 'the system does not offer large-values',
+    bytes: large === 0 && '`large` is 0',
+  }),
+  create({ options, random, offers, mostValueBytes = USUAL_BYTES, promise = 'linearizable' }) {
     const cas = offers?.includes('cas') === false ? 0 : options.cas;
+    const deletes = offers?.includes('delete') === false ? 0 : options.deletes;
+    const large = offers?.includes('large-values') === false ? 0 : options.large;
     const keys = new RotatingKeys(random.fork('keys'), options.keys, options.uses);
     /** The last known value of each register. Compare-and-sets use it as their expected value, so that many succeed. */
     const seen = new Map<string, Value>();
     let written = 0;
+    const deletedKeys = new DeletedKeys(random.fork('deletes'), () => ++written);
+    const largeValues = new LargeValues(random.fork('large'), options.bytes ?? mostValueBytes);
     const boundaries = options.values === 'boundary' ? new BoundaryValues(random.fork('boundaries')) : undefined;
     const named = (key: string) => boundaries?.key(key) ?? key;
     const value = (key: string) =>
       options.values === 'few' ? random.int(1, 5) : (boundaries?.value(key) ?? ++written);
     return {
       next() {
+        const special = largeValues.next(large) ?? deletedKeys.next(deletes);
+        if (special) return special;
         const key = named(keys.next());
         if (random.chance(options.reads)) return { f: 'read', key };
         if (random.chance(cas)) return { f: 'cas', key, value: [seen.get(key) ?? null, value(key)] };
@@ -54,7 +94,9 @@ export default defineWorkload({
       },
       renewKeys: () => keys.renew(),
       readsOf: ({ key = '' }) => [{ f: 'read', key }],
-      finalReads: () => keys.all().map((key) => ({ f: 'read', key: named(key) })),
+      ...(large > 0 && { wrapClient: withLargeValues }),
+      finalReads: () =>
+        [...keys.all().map(named), ...deletedKeys.all(), ...largeValues.all()].map((key) => ({ f: 'read', key })),
       checkers() {
         const checker = linearizability({ model: 'cas-register', promise });
         return promise === 'linearizable' ? [checker] : [checker, survivingWrites()];

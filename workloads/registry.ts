@@ -1,4 +1,16 @@
-import { defineWorkload, durationMs, goneAfterMs, mix, numberOption, registrations, z } from 'assay/plugin';
+import {
+  defineWorkload,
+  durationMs,
+  ENDED_LEASES,
+  EndedLeases,
+  endedLeases,
+  goneAfterMs,
+  mix,
+  numberOption,
+  type Operation,
+  registrations,
+  z,
+} from 'assay/plugin';
 
 /** An instance that its client keeps alive. */
 interface Instance {
@@ -24,10 +36,18 @@ export default defineWorkload({
     renewals: numberOption(40, { min: 1 }).describe(
       'mean number of times that an instance renews its lease before it unregisters or crashes',
     ),
+    ended: numberOption(0, { min: 0, max: 0.9 })
+      .meta({ drawn: false })
+      .describe('share of operations on further leases, which clients give up and then use again'),
   }),
   needs: ['register', 'renew', 'unregister', 'discover'],
   onlyTogether: true,
-  create({ options, random }) {
+  ifOffered: [ENDED_LEASES],
+  ignores: (_, { offers }) => ({
+    ended: !offers.includes(ENDED_LEASES.offer) && 'the system does not offer ended-leases',
+  }),
+  create({ options, random, offers }) {
+    const ended = offers?.includes(ENDED_LEASES.offer) === false ? 0 : options.ended;
     const services = Array.from({ length: Math.ceil(options.services) }, (_, index) => `service${index + 1}`);
     /** The instances that are kept alive, as a queue: the one renewed last is at the end. */
     const alive: Instance[] = [];
@@ -36,12 +56,20 @@ export default defineWorkload({
     const use = (service: string, by: number) => used.set(service, (used.get(service) ?? 0) + by);
     let registered = 0;
     let ttlMs = options.ttl;
+    const newInstance = (key: string): Operation => ({
+      f: 'register',
+      key,
+      value: { instance: `i${++registered}`, ttlMs: options.ttl },
+    });
+    const givenUp = new EndedLeases(random.fork('ended'), () => newInstance(random.pick(services)), 'unregister');
     return {
       next() {
+        const careless = givenUp.next(ended);
+        if (careless) return careless;
         const service = random.pick(services);
         const register = () => {
           use(service, 1);
-          return { f: 'register', key: service, value: { instance: `i${++registered}`, ttlMs: options.ttl } };
+          return newInstance(service);
         };
         const keepAlive = () => {
           const oldest = alive.shift();
@@ -55,12 +83,14 @@ export default defineWorkload({
           // Half of the instances crash instead of unregistering: their lease is simply no longer renewed.
           return random.chance(0.5) ? { f: 'unregister', key, value: { instance, lease } } : { f: 'discover', key };
         };
-        return mix(random, [
+        return mix<Operation>(random, [
           [options.discoveries, () => ({ f: 'discover', key: service })],
           [1 - options.discoveries, (used.get(service) ?? 0) < options.instances ? register : keepAlive],
         ]);
       },
-      learn({ f, key: service = '', value }, outcome) {
+      learn(operation, outcome) {
+        if (givenUp.learn(operation, outcome)) return;
+        const { f, key: service = '', value } = operation;
         if (f === 'register') {
           if (outcome.type !== 'ok') {
             use(service, -1);
@@ -82,7 +112,7 @@ export default defineWorkload({
       // Wait until all leases have expired before the final discoveries, which must then find no instance.
       quietMs: () => goneAfterMs(ttlMs) + 500,
       finalReads: () => services.map((service) => ({ f: 'discover', key: service })),
-      checkers: () => [registrations()],
+      checkers: () => [registrations(), ...(ended > 0 ? [endedLeases()] : [])],
     };
   },
 });

@@ -95,6 +95,7 @@ export default defineSystem({
     ...['register', 'renew', 'unregister', 'discover'],
     ...['acquire', 'hold', 'release'],
     ...['publish', 'watch', 'compact'],
+    ...['delete', 'large-values', 'ended-leases'],
   ],
   defaultNodes: 3,
   node: {
@@ -144,6 +145,7 @@ export default defineSystem({
   },
   limits: {
     leastNodes: 1,
+    mostValueBytes: 300_000,
     varies: Object.keys({ ...FLAGS, ...VARIABLES }),
     unfit({ heartbeat, election }, run) {
       for (const [option, value] of Object.entries({ heartbeat, election })) {

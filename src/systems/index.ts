@@ -8,9 +8,15 @@
  * ```
  */
 
-export { default as etcd } from './etcd.js';
-export { default as etcdRaft } from './etcd-raft.js';
-export { default as hashicorpRaft } from './hashicorp-raft.js';
+import builtInEtcd from './etcd.js';
+import builtInEtcdRaft from './etcd-raft.js';
+import builtInHashicorpRaft from './hashicorp-raft.js';
+import builtInNats from './nats.js';
+import builtInOpenraft from './openraft.js';
+import builtInRatis from './ratis.js';
+import builtInRedis from './redis.js';
+import builtInZookeeper from './zookeeper.js';
+
 export { administration as libraryAdministration } from './libraries/administration.js';
 export { libraryClient } from './libraries/client.js';
 export { libraryNode, scriptNode } from './libraries/node.js';
@@ -24,14 +30,10 @@ export { default as maelstrom } from './maelstrom.js';
 export { default as mariadb } from './mariadb.js';
 export { default as multiraft } from './multiraft.js';
 export { default as nats } from './nats/basic.js';
-export { default as fullNats } from './nats.js';
-export { default as openraft } from './openraft.js';
 export { default as parallelRaft } from './parallel-raft.js';
 export { default as pbft } from './pbft.js';
 export { default as pysyncobj } from './pysyncobj.js';
 export { default as raft } from './raft.js';
-export { default as ratis } from './ratis.js';
-export { default as redis } from './redis.js';
 export * from './shared/basic-option.js';
 export * from './shared/changed-settings.js';
 export * from './shared/client-library.js';
@@ -46,4 +48,19 @@ export * from './shared/raft-steadiness.js';
 export * from './shared/releases.js';
 export * from './shared/stored-value.js';
 export { default as zookeeper } from './zookeeper/basic.js';
-export { default as fullZookeeper } from './zookeeper.js';
+
+/** An adapter that builds on ours may have another client or server, so it must list these offers itself. */
+const NOT_INHERITED = ['delete', 'large-values', 'ended-leases'];
+
+function asBase<BuiltIn extends { readonly offers: readonly string[] }>(system: BuiltIn): BuiltIn {
+  return { ...system, offers: system.offers.filter((offer) => !NOT_INHERITED.includes(offer)) };
+}
+
+export const etcd = asBase(builtInEtcd);
+export const etcdRaft = asBase(builtInEtcdRaft);
+export const fullNats = asBase(builtInNats);
+export const fullZookeeper = asBase(builtInZookeeper);
+export const hashicorpRaft = asBase(builtInHashicorpRaft);
+export const openraft = asBase(builtInOpenraft);
+export const ratis = asBase(builtInRatis);
+export const redis = asBase(builtInRedis);

@@ -34,6 +34,7 @@ export default defineSystem({
   ...basic,
   description: 'The key-value store of NATS JetStream, from its Debian package or of any release.',
   options: basic.options.safeExtend({ basic: BASIC, release, fillsLog }),
+  offers: [...basic.offers, 'delete', 'large-values'],
   node: {
     ...(basic.node as ContainerNode),
     image: (versions) => releases.image(versions),
@@ -54,7 +55,11 @@ export default defineSystem({
   steadiness: () => ({ electionMs: 9000 }),
   varies: ['history', 'fillsLog'],
   mayFailUnder: (options) => ({ ...basic.mayFailUnder?.(options), ...(options.basic && FIXED_MEMBERS) }),
-  limits: { usesOnlyRequests: (options) => !options.basic },
+  limits: {
+    // A message may have 1 MiB, with its padding.
+    mostValueBytes: ({ paddingBytes = 0 }) => Math.min(300_000, 1_040_000 - paddingBytes),
+    usesOnlyRequests: (options) => !options.basic,
+  },
   administration: {
     transferLeadership: stepDown,
     changeMembership: changeMembers,

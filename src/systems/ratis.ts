@@ -1,6 +1,6 @@
 import { defineSystem, flag, wholeNumber, z } from 'assay/plugin';
 import { changeMembership, runMaintenance, transferLeadership } from './line-store/administration.js';
-import { CLIENT_PORT, OFFERS, storeClient } from './line-store/client.js';
+import { CLIENT_PORT, mostValueBytes, OFFERS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
 import { installJava } from './shared/java.js';
@@ -104,6 +104,7 @@ export default defineSystem({
     electionMs: 3 * ELECTION_TIMEOUT_MS.max,
   },
   limits: {
+    mostValueBytes,
     leastNodes: 1,
     varies: ['reads', 'snapshotEntries', 'segmentBytes', 'maxEntriesPerMessage', 'chunkBytes', 'preVote'],
     runDefaults: { rate: 20 },

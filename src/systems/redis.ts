@@ -76,7 +76,7 @@ export default defineSystem({
   name: 'redis',
   description: 'Redis with replicas and Sentinel, from its Debian packages.',
   options: optionsSchema,
-  offers: ['read', 'write', 'cas', 'add'],
+  offers: ['read', 'write', 'cas', 'add', 'delete', 'large-values'],
   defaultNodes: 3,
   node: {
     kind: 'container',

@@ -31,6 +31,7 @@ export default defineSystem({
   ...basic,
   description: 'ZooKeeper, from its Debian package or of any release.',
   options: basic.options.safeExtend({ basic: BASIC, release }),
+  offers: [...basic.offers, 'delete', 'large-values'],
   node: {
     ...(basic.node as ContainerNode),
     image: (versions) => releases.image(versions),

@@ -7,6 +7,7 @@ import { EARLY_BREAK } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { drawOffered } from '../../run/plan/offers.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
 import { entryFor } from './chosen-nemeses.js';
 import { damageChoices } from './left-out.js';
@@ -123,6 +124,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
     nodes: target.drawsSizes ? Math.min(wishes.nodes ?? outline.nodes, system.mostNodes ?? Infinity) : outline.nodes,
     workload: workload.name,
     workloadOptions: {
+      ...drawOffered(workload, system, random.fork('offered')),
       ...(isBusy && workload.atHighestRate),
       ...drawOptions(workload.options, random.fork('workload options'), variety),
       ...drawLives(

@@ -9,10 +9,12 @@ const MAX_ANOMALIES = 3;
 /**
  * Checks that the final read of a register finds a value if a write was acknowledged. Which value survives is left to the
  * system: replicas that accept writes independently may keep any of them. For workloads that never write null.
+ * A register that a client has tried to delete may be empty.
  */
 export function survivingWrites(): Checker {
   const running = new Map<ProcessId, InvokeEvent>();
   const written = new Map<string, { invoke: InvokeEvent; completion: CompletionEvent }>();
+  const deleted = new Set<string | undefined>();
   const lost: Anomaly[] = [];
   let reads = 0;
   let isFinal = false;
@@ -23,13 +25,14 @@ export function survivingWrites(): Checker {
     observe(event) {
       if (event.kind === 'phase') isFinal ||= event.phase === 'final';
       if (event.kind === 'invoke') running.set(event.process, event);
+      if (event.kind === 'invoke' && event.f === 'delete') deleted.add(event.key);
       if (event.kind !== 'ok') return;
       const invoke = running.get(event.process);
       if (invoke === undefined) return;
       for (const { f, key, value } of stepsOf(event)) {
         if (f !== 'read') written.set(key, { invoke, completion: event });
         const write = written.get(key);
-        if (f !== 'read' || !isFinal || write === undefined) continue;
+        if (f !== 'read' || !isFinal || write === undefined || deleted.has(key)) continue;
         reads++;
         if (value !== null) continue;
         const title = `the final read of ${key || 'the register'} found nothing, but writes had been acknowledged`;

@@ -47,6 +47,8 @@ export function registerOperation(pair: PairedOperation): Operation<RegisterInpu
       return operationOf(pair, { f: 'write', key, value: scalar(argumentOf(pair)) }, done);
     case 'cas':
       return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
+    case 'delete':
+      return operationOf(pair, { f: 'write', key, value: null }, done);
     default:
       throw unknownOperation(pair, 'a register', 'read, write and cas');
   }

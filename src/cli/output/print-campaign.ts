@@ -51,6 +51,7 @@ import { byReason } from '../../results/words/describe-left-out.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
+import { advisesOffer } from '../../run/plan/offers.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
@@ -102,7 +103,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const keepsResults = record.search && (shard || !isUsual(results)) ? ` --results ${pathWord(results)}` : '';
   // Test commands often come without an adapter, so their user does not know that it lacks something.
   const isNews = (text: string) => record.hunt?.commands !== undefined && text.includes('`status`');
-  const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text) || isNews(text));
+  const untested = record.leftOut.filter(
+    (text) => verbose || namesWayToTest(text) || advisesOffer(text) || isNews(text),
+  );
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
   const found = [...(bugs ? bugLines(record, bugs, place) : failureLines(record, place)), ...causeLines(record, place)];

@@ -196,7 +196,7 @@ function headOf(name: string, description: string, known: KnownServer | undefine
   return `  name: '${name}',
   description: ${quoted(description)},
   // Each field becomes a command-line flag.
-  options: z.object({}),
+  options: z.object({}),${known ? '' : `\n  // Add 'cas', 'delete' and 'large-values' if your client supports them: see \`npx --no assay docs workloads\`.`}
   offers: ${literal(known?.offers ?? ['read', 'write'], '  ')},`;
 }
 

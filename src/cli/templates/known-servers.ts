@@ -33,7 +33,7 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
   {
     name: 'etcd',
     programs: /^etcd$/,
-    offers: ['read', 'write', 'cas', 'append', 'txn'],
+    offers: ['read', 'write', 'cas', 'append', 'txn', 'delete', 'large-values'],
     clientPort: { pattern: /listen[-_]client[-_]urls[=: ]+['"]?https?:\/\/[^\s,]*:(\d+)/i, usual: 2379 },
     peerPorts: [2380],
     isInGo: true,
@@ -46,7 +46,7 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
   {
     name: 'nats',
     programs: /^nats(-server)?$/,
-    offers: ['read', 'write', 'cas'],
+    offers: ['read', 'write', 'cas', 'delete', 'large-values'],
     clientPort: { pattern: NATS_MONITOR, usual: 8222 },
     ports: {
       nats: { pattern: /(?:(?:^|\s)(?:-p|--?port)[ =]|^(?:port|listen)\s*[:= ]\s*"?(?:[\w.]*:)?)(\d+)/m, usual: 4222 },
@@ -67,7 +67,7 @@ const KNOWN_SERVERS: readonly KnownServer[] = [
   {
     name: 'zookeeper',
     programs: /^(cp-)?zookeeper$/,
-    offers: ['read', 'write', 'cas'],
+    offers: ['read', 'write', 'cas', 'delete', 'large-values'],
     clientPort: { pattern: /admin[._]server_?port(?:_number)?=(\d+)/i, usual: 8080 },
     ports: { zookeeper: { pattern: /(?:client_?port=|port_number=|;)(\d+)/i, usual: 2181 } },
     peerPorts: [2888, 3888],

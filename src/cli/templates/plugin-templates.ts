@@ -170,7 +170,8 @@ createServer(async (request, response) => {
   const { f, key, value } = JSON.parse(body);
   if (f === 'cas' && (registers[key] ?? null) !== value[0]) return response.writeHead(409).end();
   if (f !== 'read') {
-    registers[key] = f === 'cas' ? value[1] : value;
+    if (f === 'delete') delete registers[key];
+    else registers[key] = f === 'cas' ? value[1] : value;
     writeFileSync(file + '.new', JSON.stringify(registers), { flush: true });
     renameSync(file + '.new', file);
   }
@@ -184,7 +185,7 @@ export default defineSystem({
   description: 'Registers in a file of n1.',
   // Each field becomes a command-line flag.
   options: z.object({}),
-  offers: ['read', 'write', 'cas'],
+  offers: ['read', 'write', 'cas', 'delete', 'large-values'],
   node: {
     kind: 'container',
     // Debian packages go into \`packages\`, and shell commands into \`run\`.

@@ -168,7 +168,7 @@ export default defineSystem({
   description: 'Registers that a majority of the nodes stores.',
   // Each field becomes a command-line flag. Nodes find them in \`context.options\`.
   options: z.object({}),
-  offers: ['read', 'write'],
+  offers: ['read', 'write', 'delete'],
   node: { kind: 'hosted', create: (context) => new Node(context) },
   client: (context) =>
     httpClient(context, {

@@ -136,6 +136,8 @@ export interface Limits<Options> extends Ignores<Options> {
    * limit.
    */
   mostClients?(options: Options): number;
+  /** The size of the largest value that clients write, if the system offers `large-values`. Default: 100,000. */
+  mostValueBytes?(options: Options): number;
   /** Whether a key may be any text of up to 1,024 characters, and a value any JSON. A hunt then draws boundary values. Default: false. */
   readonly takesAnyJson?: boolean;
   /**

@@ -6,6 +6,7 @@ import type { Checker } from './checker.js';
 import type { Consistency } from './consistency.js';
 import type { IsolationLevel } from './isolation.js';
 import type { Ignores, OptionsSchema } from './options.js';
+import type { Client } from './system.js';
 
 /** What `create` of a workload receives. */
 export interface WorkloadContext<Options> {
@@ -18,6 +19,8 @@ export interface WorkloadContext<Options> {
   readonly nodes?: readonly NodeId[];
   /** Every `f` that the system's client supports. Default: everything in {@link Workload.needs} and `uses`. */
   readonly offers?: readonly string[];
+  /** The size of the largest value that the system should get, if its adapter names one. */
+  readonly mostValueBytes?: number | undefined;
   /** What the system promises, for the checkers. Default: `linearizable`. */
   readonly promise?: Consistency;
   /** What the system promises for transactions. Default: `strict-serializable`. */
@@ -55,10 +58,29 @@ export interface WorkloadRun {
    * the last operation before the wait has ended. Default: no wait.
    */
   quietMs?(): number;
+  /**
+   * Translates between the operations in the history and those that a client performs, for example to keep large values
+   * out of the history. Called for each client. Default: they are the same.
+   */
+  wrapClient?(client: Client): Client;
   /** Reads of all keys. They run after all faults are healed, and show whether acknowledged writes survived. */
   finalReads(): Operation[];
   /** New checkers for this run's history, such as `linearizability({ model: 'cas-register' })`. At least one. */
   checkers(): Checker[];
+}
+
+/** An optional part of a workload. It is off by default, and campaigns turn it on if the system offers it. */
+export interface WorkloadPart {
+  /** The word in the system's `offers`. */
+  readonly offer: string;
+  /** The options that turn it on, as a user would type them. */
+  readonly options: Readonly<Record<string, string>>;
+  /** The share of the randomized runs that get it. Default: 1. */
+  readonly share?: number;
+  /** What stays untested without it: "whether deleted keys return". */
+  readonly tests: string;
+  /** Whether this completed operation used the offer, for `assay doctor`. Default: its `f` is the offer. */
+  readonly isUsedBy?: (completed: Operation) => boolean;
 }
 
 /** A workload: the operations that clients perform, and the checkers for their results. */
@@ -89,6 +111,8 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
    * Further values of `f` that the workload uses if the system offers them, and otherwise leaves out. Default: none.
    */
   readonly uses?: readonly string[];
+  /** Default: none. */
+  readonly ifOffered?: readonly WorkloadPart[];
   /** Called once for each run. */
   create(context: WorkloadContext<z.output<Schema>>): WorkloadRun;
 }

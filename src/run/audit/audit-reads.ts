@@ -22,7 +22,7 @@ export interface ReadsContext {
 type Reads = Map<string, Operation>;
 
 /** An audit reads the latest keys of these kinds. The final reads take all. */
-const MOST_KEYS = { written: 16, doubted: 4, unseen: 16 } as const;
+const MOST_KEYS = { written: 16, doubted: 4, unseen: 16, deleted: 12 } as const;
 
 /** How many acknowledged updates are read back at once: under each cut, and in the rest of an episode. */
 const READ_BACK = 2;
@@ -43,6 +43,8 @@ export class AuditReads {
   private readonly doubted: Reads = new Map();
   /** By node: for the keys that were written since it was last asked as a new leader. */
   private readonly unseen: ReadonlyMap<NodeId, Reads>;
+  /** The reads that follow a delete. */
+  private readonly ofDeletes = new WeakSet<Operation>();
   private readonly earlier: Operation[] = [];
   private latestAcknowledged: Operation | undefined;
   /** By the id of a cut, or 0: how many updates were read back. */
@@ -58,6 +60,7 @@ export class AuditReads {
     if (type === 'fail' || onlyReads(operation)) return;
     const reads = this.context.workload.readsOf?.(operation) ?? [];
     for (const read of reads) remember(this.written, read);
+    if (operation.f === 'delete') for (const read of reads) this.ofDeletes.add(read);
     if (type !== 'ok' || reads[0] === undefined) return;
     for (const unseen of this.unseen.values()) for (const read of reads) remember(unseen, read);
     this.latestAcknowledged = reads[0];
@@ -86,8 +89,10 @@ export class AuditReads {
   async askEach(): Promise<void> {
     const { cluster, random } = this.context;
     const sample = this.earlier.length > 0 ? [random.pick(this.earlier)] : [];
-    const latest = (reads: Reads, most: number) => [...reads].slice(-most).reverse();
-    const named = new Map([...latest(this.written, MOST_KEYS.written), ...latest(this.doubted, MOST_KEYS.doubted)]);
+    const named = new Map([
+      ...this.latest(this.written, MOST_KEYS.written),
+      ...this.latest(this.doubted, MOST_KEYS.doubted),
+    ]);
     const reads = [...named.values(), ...sample];
     const shown = await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, reads)));
     // With one read each, no node has shown the other keys.
@@ -106,7 +111,7 @@ export class AuditReads {
   /** Asks the node for the latest keys that it has not shown since they were written. */
   async askUnseen(node: NodeId): Promise<void> {
     const unseen: Reads = this.unseen.get(node) ?? new Map();
-    const [first, ...others] = [...unseen.values()].slice(-MOST_KEYS.unseen).reverse();
+    const [first, ...others] = this.latest(unseen, MOST_KEYS.unseen).values();
     if (first === undefined || (await this.valueAt(node, first)) === undefined) return;
     unseen.clear();
     for (let from = 0; from < others.length; from += AT_ONCE)
@@ -147,6 +152,12 @@ export class AuditReads {
       values.push(value);
     }
     return values;
+  }
+
+  /** The latest first. Deleted keys have their own limit, so that neither kind displaces the other. */
+  private latest(reads: Reads, most: number): Reads {
+    const those = (isDeleted: boolean) => [...reads].filter(([, read]) => this.ofDeletes.has(read) === isDeleted);
+    return new Map([...those(true).slice(-MOST_KEYS.deleted), ...those(false).slice(-most)].reverse());
   }
 
   /** Reads an update back at a node that is cut off, or else at any other than the one that has acknowledged it. */

@@ -1,3 +1,4 @@
+import type { WorkloadPart } from '../../core/contracts/workload.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -5,11 +6,14 @@ import { doubtOf } from '../../results/verdict/doubt.js';
 import { leadOf } from '../../results/verdict/findings.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
+import { offeredOptions, partsOf } from '../plan/offers.js';
 import { type RunPlan, workloadsFor } from '../plan/plan-run.js';
 import type { Scratch } from './scratch.js';
 import { type Finding, failed, ok, type Step, skipped, unknown } from './step.js';
 
 const SHORT_RUN = { timeLimitMs: 2000, rate: 30, concurrency: 3 } as const;
+/** The optional parts of a workload get only a small share of its operations. */
+const RATE_WITH_PARTS = 60;
 /** The time limit of a second run, if the first shows too little. */
 const LONGER_MS = 10_000;
 
@@ -26,11 +30,20 @@ export async function tryOtherOperations(
   report: (step: Step) => void,
 ): Promise<void> {
   const left = new Set(operations);
-  for (const { name, needs, uses = [] } of workloadsFor(plan.system, environment.catalogue)) {
+  for (const workload of workloadsFor(plan.system, environment.catalogue)) {
+    const { name, needs, uses = [] } = workload;
     const own = [...needs, ...uses].filter((f) => left.delete(f));
-    if (own.length === 0) continue;
-    const finding = await tryWorkload({ ...plan.options, ...SHORT_RUN, workload: name }, own, environment);
-    report({ name: own.join(', '), ...finding });
+    const parts = partsOf(workload).flatMap(({ offer }) => (left.delete(offer) ? offer : []));
+    if (own.length + parts.length === 0) continue;
+    const workloadOptions = offeredOptions(workload, plan.system);
+    const load = parts.length > 0 ? { ...SHORT_RUN, rate: RATE_WITH_PARTS, workloadOptions } : SHORT_RUN;
+    const finding = await tryWorkload(
+      { ...plan.options, ...load, workload: name },
+      [...own, ...parts],
+      partsOf(workload),
+      environment,
+    );
+    report({ name: [...own, ...parts].join(', '), ...finding });
     if (finding.result === 'failed') return;
   }
   if (left.size > 0 && !plan.system.ownWorkloads)
@@ -40,21 +53,25 @@ export async function tryOtherOperations(
 async function tryWorkload(
   options: RunOptions,
   operations: readonly string[],
+  parts: readonly WorkloadPart[],
   environment: Environment,
 ): Promise<Finding> {
   const { scratch } = environment;
   const succeeded = new Set<string>();
   const errors = new Map<string, string>();
   const onEvent = (event: RunEvent) => {
-    if (event.kind === 'ok') succeeded.add(event.f);
-    else if (event.kind === 'fail' || event.kind === 'info') errors.set(event.f, `${event.error}`);
+    if (event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
+    for (const name of [event.f, ...parts.flatMap(({ offer, isUsedBy }) => (isUsedBy?.(event) ? offer : []))]) {
+      if (event.kind === 'ok') succeeded.add(name);
+      else errors.set(name, `${event.error}`);
+    }
   };
   const record = await executeRun(options, { ...environment, store: new ResultsStore(scratch.path), onEvent });
   const unserved = operations.filter((each) => !succeeded.has(each));
   const f = unserved.find((each) => errors.has(each));
   const isThin = record.verdict === 'valid' ? f !== undefined : doubtOf(record)?.reason === 'thin-evidence';
   if (isThin && options.timeLimitMs < LONGER_MS)
-    return tryWorkload({ ...options, timeLimitMs: LONGER_MS }, operations, environment);
+    return tryWorkload({ ...options, timeLimitMs: LONGER_MS }, operations, parts, environment);
   if (record.verdict === 'valid' && f === undefined) {
     // A workload may use an operation only with certain options.
     const run = `a short run of the workload ${options.workload}`;

@@ -157,6 +157,7 @@ export function createWorkload(plan: RunPlan, random: Random): WorkloadRun {
       concurrency: options.concurrency,
       nodes: runNodes(options),
       offers: system.offers,
+      mostValueBytes: system.mostValueBytes?.(systemOptions),
       promise: promiseOf(system, systemOptions),
       isolation: isolationOf(system, systemOptions),
     }),

@@ -178,9 +178,10 @@ export class Clients {
       identities,
       isOfOlderSchedule,
     });
-    return plan.system.client(
+    const client = plan.system.client(
       Object.assign(usual, ...hooks.ask('clientContext'), own, { options: plan.systemOptions }),
     );
+    return this.run.workload.wrapClient?.(client) ?? client;
   }
 
   /** An error goes into the run's record, because no caller could catch it during the load. */

@@ -199,14 +199,13 @@ function errorIn(status: number, body: unknown): RequestError {
   return new RequestError(surelyNot ? 'elsewhere' : 'unknown', text);
 }
 
-// Encodes a key or value as base64 of UTF-8. It avoids Node's Buffer, because adapters must run anywhere.
-
+/** A key or value as base64 of UTF-8. */
 export function encodeText(text: string): string {
-  return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+  return Buffer.from(text).toString('base64');
 }
 
 export function decodeText(base64: string): string {
-  return new TextDecoder().decode(Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)));
+  return Buffer.from(base64, 'base64').toString();
 }
 
 /** The range of all keys that begin with the prefix, which must not be empty. */

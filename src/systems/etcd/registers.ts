@@ -26,6 +26,10 @@ export function registers({ options }: EtcdContext): Operations {
       await member.write(path, body, doneSchema);
       return outcomes.ok();
     },
+    async delete(member, { key }) {
+      await member.write('/v3/kv/deleterange', { key: encodeText(key) }, doneSchema);
+      return outcomes.ok();
+    },
     async cas(member, operation) {
       const { key } = operation;
       const [expected, wanted] = valueIn(operation, casSchema);

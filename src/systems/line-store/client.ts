@@ -13,14 +13,20 @@ import { storedValue } from '../shared/stored-value.js';
 
 export const CLIENT_PORT = 8080;
 
-export const OFFERS = ['read', 'write', 'cas', 'append'];
+export const OFFERS = ['read', 'write', 'cas', 'append', 'delete', 'large-values'];
+
+/** A value spans a few chunks of a snapshot. With thousands of chunks, no follower would catch up in time. */
+export function mostValueBytes({ chunkBytes = 1024 }: { readonly chunkBytes?: number }): number {
+  return Math.min(100_000, Math.max(64, 5 * chunkBytes));
+}
 
 /** A client of the stores over openraft and Ratis. `programs/README.md` describes their protocol. */
 export function storeClient(context: ClientContext<unknown>): Client {
   return lineClient(context, {
     request({ f, key, value = null }) {
       const values = f === 'read' ? [] : f === 'cas' ? (value as readonly Value[]) : [value];
-      return [f, ...[key, ...values].map(asWord)].join(' ');
+      // The stores remove a key that gets null.
+      return [f === 'delete' ? 'write' : f, ...[key, ...values].map(asWord)].join(' ');
     },
     outcome(answer, { f }) {
       if (answer === 'elsewhere') return 'elsewhere';

@@ -44,6 +44,11 @@ export async function put(connection: NatsConnection, key: string, text: string,
   await connection.call(subjectOf(key), text, condition);
 }
 
+/** Replaces all of the key's messages by a marker. Its body is that of a missing value, so no reader needs its headers. */
+export async function purge(connection: NatsConnection, key: string): Promise<void> {
+  await connection.call(subjectOf(key), 'null', 'KV-Operation: PURGE\r\nNats-Rollup: sub');
+}
+
 export async function getFromLeader(connection: NatsConnection, key: string): Promise<Entry | undefined> {
   try {
     const answer = await connection.call(`$JS.API.STREAM.MSG.GET.${STREAM}`, { last_by_subj: subjectOf(key) });

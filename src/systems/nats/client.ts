@@ -8,7 +8,7 @@ import {
   type Value,
 } from 'assay/plugin';
 import { storedValue } from '../shared/stored-value.js';
-import { type Entry, getFromAnyReplica, getFromLeader, put } from './bucket.js';
+import { type Entry, getFromAnyReplica, getFromLeader, purge, put } from './bucket.js';
 import { NatsConnection, NatsError, NO_RESPONDERS } from './connection.js';
 import { Padding, type PaddingOptions, withoutPadding } from './padding.js';
 
@@ -23,6 +23,7 @@ const UNAVAILABLE = 10008;
 export interface Bucket {
   get(key: string): Promise<Entry | undefined>;
   put(key: string, text: string, revision?: number): Promise<unknown>;
+  purge(key: string): Promise<void>;
 }
 
 export interface Options extends PaddingOptions {
@@ -36,6 +37,7 @@ export function natsClient(context: ClientContext<Options>): Client {
   const bucketAt = (connection: NatsConnection): Bucket => ({
     get: (key) => get(connection, key),
     put: (...args) => put(connection, ...args),
+    purge: (key) => purge(connection, key),
   });
   return connectedClient(context, {
     connect: (node) => NatsConnection.open(requests, node, timeoutMs),
@@ -58,6 +60,10 @@ export async function execute(
   reads: Options['reads'],
   padding: Pick<Padding, 'ofEachValue' | 'next'>,
 ): Promise<Outcome> {
+  if (f === 'delete') {
+    await bucket.purge(key);
+    return outcomes.ok();
+  }
   if (f === 'write') {
     await bucket.put(key, JSON.stringify(value) + padding.ofEachValue);
     return outcomes.ok();

@@ -35,9 +35,18 @@ function bucketOf(store: KV): Bucket {
   };
   return {
     get: (key) =>
-      store.get(key).then((entry) => (entry ? { text: entry.string(), revision: entry.revision } : undefined), rethrow),
+      store
+        .get(key)
+        .then(
+          (entry) =>
+            entry
+              ? { text: entry.operation === 'PURGE' ? 'null' : entry.string(), revision: entry.revision }
+              : undefined,
+          rethrow,
+        ),
     put: (key, text, previousSeq) =>
       store.put(key, text, previousSeq === undefined ? {} : { previousSeq }).catch(rethrow),
+    purge: (key) => store.purge(key).catch(rethrow),
   };
 }
 

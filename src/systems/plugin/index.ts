@@ -1,6 +1,7 @@
 /** Everything that workloads, nemeses and systems may import, both Assay's own and those of users. */
 
 export { z } from 'zod';
+export { endedLeases } from '../../checkers/coordination/ended-leases.js';
 export { goneAfterMs } from '../../checkers/coordination/lease.js';
 export { leasedLocks } from '../../checkers/coordination/locks.js';
 export { registrations } from '../../checkers/coordination/registrations.js';
@@ -48,6 +49,9 @@ export * from '../../core/contracts/workload.js';
 export { arbitraryOperations, type OperationArbitrary } from '../../core/generator/arbitrary-operations.js';
 export { Arrivals } from '../../core/generator/arrivals.js';
 export { BoundaryValues } from '../../core/generator/boundary-values.js';
+export { DeletedKeys } from '../../core/generator/deleted-keys.js';
+export { ENDED_LEASES, EndedLeases } from '../../core/generator/ended-leases.js';
+export { LARGE_BYTES, LargeValues, withLargeValues } from '../../core/generator/large-values.js';
 export { mix } from '../../core/generator/mix.js';
 export { RandomTransactions, type TransactionOptions } from '../../core/generator/random-transactions.js';
 export { RotatingKeys } from '../../core/generator/rotating-keys.js';

@@ -75,7 +75,9 @@ export function redisClient(context: ClientContext<unknown>, { wait, staysLocal 
 
 async function perform(redis: Redis, { f, key = '', value = null }: Operation, wait: number) {
   const [expected, next] = f === 'cas' ? (value as [unknown, unknown]) : [null, value];
-  const result = await redis.eval(SCRIPT, 1, key, f, JSON.stringify(next), JSON.stringify(expected));
+  const result = await (f === 'delete'
+    ? redis.del(key)
+    : redis.eval(SCRIPT, 1, key, f, JSON.stringify(next), JSON.stringify(expected)));
   if (f === 'read') return outcomes.ok(storedValue(String(result)));
   if (result === 'mismatch') return outcomes.casMismatch();
   if (wait === 0) return outcomes.ok();

@@ -16,7 +16,7 @@ export interface Options {
   readonly reads: 'linearizable' | 'local';
 }
 
-export type Tree = Pick<Session, 'get' | 'create' | 'set' | 'commitNothing'>;
+export type Tree = Pick<Session, 'get' | 'create' | 'set' | 'delete' | 'commitNothing'>;
 
 export function zookeeperClient(context: ClientContext<Options>): Client {
   const { requests, clock, timeoutMs, options } = context;
@@ -52,6 +52,11 @@ export async function execute(
   localReads: boolean,
 ): Promise<Outcome> {
   const path = `/${key}`;
+  // A path that is created again starts at version 0, so a `cas` is safe only on keys that nobody deletes.
+  if (f === 'delete') {
+    await session.delete(path);
+    return outcomes.ok();
+  }
   if (f === 'write') {
     const text = JSON.stringify(value);
     while (!(await session.set(path, text, ANY_VERSION)) && !(await session.create(path, text))) {}

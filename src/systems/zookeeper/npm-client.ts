@@ -32,6 +32,7 @@ function treeOf(client: Client): Tree {
     },
     create: (path, text) => call((done) => client.create(path, Buffer.from(text), done)).then(Boolean),
     set: (path, text, version) => call((done) => client.setData(path, Buffer.from(text), version, done)).then(Boolean),
+    delete: async (path) => void (await call((done) => client.remove(path, done))),
     commitNothing: async () => void (await call((done) => client.transaction().check('/').commit(done))),
   };
 }

@@ -4,7 +4,7 @@ import { type NodeId, type Requests, type TcpConnection, tcpConnection } from 'a
 export const SESSION_TIMEOUT_MS = 5000;
 export const ANY_VERSION = -1;
 
-const OPCODES = { create: 1, getData: 4, setData: 5, ping: 11, check: 13, multi: 14, reconfig: 16 } as const;
+const OPCODES = { create: 1, delete: 2, getData: 4, setData: 5, ping: 11, check: 13, multi: 14, reconfig: 16 } as const;
 const PING_ID = -2;
 /** The request's id, the server's last transaction, and an error code. */
 const REPLY_HEADER_BYTES = 16;
@@ -59,6 +59,11 @@ export class Session {
   /** False if the path does not exist, or has another version. */
   async set(path: string, text: string, version: number): Promise<boolean> {
     return (await this.call('setData', [path, text, version])) !== undefined;
+  }
+
+  /** Does nothing if the path does not exist. */
+  async delete(path: string): Promise<void> {
+    await this.call('delete', [path, ANY_VERSION]);
   }
 
   /** Commits a transaction that changes nothing, which a majority must accept. */

@@ -34,14 +34,19 @@ class Agenda {
 export function simulateRun(
   workload: Workload,
   seed: number,
-  given: { readonly proxy?: AnswerProxy; readonly options?: object; readonly isCalm?: boolean } = {},
+  given: {
+    readonly proxy?: AnswerProxy;
+    readonly options?: object;
+    readonly isCalm?: boolean;
+    readonly Server?: typeof MemoryServer;
+  } = {},
 ): { readonly result: CheckResult; readonly events: readonly RunEvent[] } {
   const random = new Random(seed);
   const options = workload.options.parse(given.options ?? {});
   const run: WorkloadRun = workload.create({ options, random: random.fork('workload'), concurrency: CLIENTS });
   const [checker] = run.checkers();
   if (!checker) throw new Error('the workload has no checker');
-  const server = new MemoryServer(random.fork('server'));
+  const server = new (given.Server ?? MemoryServer)(random.fork('server'));
   const agenda = new Agenda();
   const events: RunEvent[] = [];
   const record = (event: RunEvent) => {

@@ -2,9 +2,12 @@ import type { System } from '../../../core/contracts/system.js';
 import { mostlyWaits, traitsByName } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { Calibration } from '../../../results/store/calibration.js';
+import type { CampaignPlan } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, findWorkload } from '../../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { mostFaultyFor } from '../../../run/plan/most-faulty.js';
+import { offeredOptions } from '../../../run/plan/offers.js';
 import { withOptions } from '../../../run/record/replay-command.js';
 import { evenClients } from '../../even-clients.js';
 import type { RunRequest } from '../../run-request.js';
@@ -67,6 +70,29 @@ function optionsOf(
     // Derive the seed only from the campaign's seed and the run's title, so that adding a workload or nemesis changes
     // no other run.
     seed: hash32(`${title} #${run.repetition}`, options.seed % 0x1_0000_0000),
+  };
+}
+
+/**
+ * Turns on the optional parts of the step's workload. A step that needs the whole machine gets no costly part.
+ *
+ * @param earlier the plan of a campaign that is resumed. A step that it has without these parts stays so.
+ */
+export function withOffered(
+  step: CampaignStep,
+  { system, catalogue }: { readonly system: System; readonly catalogue: Catalogue },
+  earlier?: CampaignPlan,
+): CampaignStep {
+  const { options, paced, alone } = step;
+  const plain = withOptions(options.workload, options.workloadOptions);
+  if (earlier?.runs.some(({ title, workload }) => title === step.title && workload === plain)) return step;
+  const workload = findWorkload(system, options.workload, catalogue);
+  const offered = offeredOptions(workload, system, ({ share = 1 }) => share === 1 || !alone);
+  const added = (run: RunOptions): RunOptions => ({ ...run, workloadOptions: { ...offered, ...run.workloadOptions } });
+  return {
+    ...step,
+    options: added(options),
+    ...(paced && { paced: { ...paced, optionsFor: (calibration) => added(paced.optionsFor(calibration)) } }),
   };
 }
 

@@ -20,6 +20,7 @@ import { usersPluginsAmong } from '../../../run/catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../../../run/catalogue/parse-options.js';
 import { needsClients } from '../../../run/commands/refusals.js';
 import { beyondLimit, mostFaultyFor } from '../../../run/plan/most-faulty.js';
+import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';
 import {
   asPromised,
@@ -32,12 +33,12 @@ import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCommands, hasCostlyStart } from '../../drawing/cluster-kinds.js';
 import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
 import type { RunRequest } from '../../run-request.js';
-import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
+import { type CampaignStep, stepFor, withOffered, workloadNameOf } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import type { CertifyOptions } from './options.js';
 import { EPISODE_NEEDS, variedRunsOf, varyingBackend } from './profiles.js';
-import { matrixOf, type PlannedRun, type RunMatrix } from './run-matrix.js';
+import { matrixOf, offeredWorkloads, type PlannedRun, type RunMatrix } from './run-matrix.js';
 import { olderRunsOf, serverSteps, simulatedSteps, steadySteps } from './server-steps.js';
 import { atRate, isTrimmed, trim } from './trim-quick.js';
 import { planVariedRuns } from './varied-runs.js';
@@ -128,7 +129,8 @@ export async function planCampaign(
     const planned = gathers ? own : own.filter(wasPlanned);
     for (const step of planned) validateRunOptions(system, systemOptions, step.options, traits);
     // Episodes take the place of the matrix and of the varied runs.
-    steps.push(...(gathers ? special.map((step) => atRate(RATE_BESIDE_EPISODES, step, options)) : planned));
+    const fixed = gathers ? special.map((step) => atRate(RATE_BESIDE_EPISODES, step, options)) : planned;
+    steps.push(...fixed.map((step) => withOffered(step, place, earlier)));
     const [first] = planned;
     const varies = first !== undefined && name === varyingBackend(options.backends);
     // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
@@ -149,6 +151,7 @@ export async function planCampaign(
     leftOut.unshift(...sparedFaults(able, wanted));
     leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
+  leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
   const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
   if (mostFaulty !== undefined)
     leftOut.push(beyondLimit(mostFaulty, toleranceOf(system, systemOptions, nodes)?.durable));

@@ -4,6 +4,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { calibrationText } from '../../../results/store/calibration.js';
 import { findSystem, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { asWritten } from '../../../run/catalogue/parse-options.js';
+import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { type Flag, ownFlagName, withOptions } from '../../../run/record/replay-command.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
@@ -80,6 +81,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   if (list) unwanted.push(`other faults (left out by --${ownFlagName('nemesis', system)} ${list})`);
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
+  else unwanted.push(...untestedWithoutOffers(system, drawer.target.workloads));
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await sparedBy(drawer.target))])];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
   const begun = { options, environment, drawer, state, shards };

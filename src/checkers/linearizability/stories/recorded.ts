@@ -15,3 +15,11 @@ export function writtenValue({ input }: Recorded): Scalar | undefined {
 export function valueAfter({ input, output }: Recorded): Scalar {
   return input.f === 'read' ? ((output ?? null) as Scalar) : input.value;
 }
+
+/** For a read that found nothing: the last delete that it can have seen. A delete is recorded as a write of null. */
+export function deleteSeenBy(read: Recorded, all: readonly Recorded[]): Recorded | undefined {
+  if (read.input.f !== 'read' || valueAfter(read) !== null) return undefined;
+  return all.findLast(
+    (each) => writtenValue(each) === null && each.output !== false && each.call <= (read.return ?? read.call),
+  );
+}

@@ -2,7 +2,7 @@ import type { Anomaly } from '../../../core/contracts/checker.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, Scalar } from '../../linearizability-checker/index.js';
-import { type Recorded, writtenValue } from './recorded.js';
+import { deleteSeenBy, type Recorded, writtenValue } from './recorded.js';
 import { conclusion, interval } from './shared-sentences.js';
 import { classify, clientOf, type ViolationContext } from './violation-kinds.js';
 
@@ -45,9 +45,12 @@ function origins({ forced, all, refused }: ViolationContext): Recorded[] {
     if (lists.length > 1 && !lists.every((list) => list.includes(value))) found.add(value);
   }
   const shown = new Set<Scalar>(forced.flatMap((operation) => writtenValue(operation) ?? []));
+  const deletes = forced.map((each) => deleteSeenBy(each, all));
   const result: Recorded[] = [];
   for (const operation of [...all, ...refused]) {
     const value = writtenValue(operation);
+    // A key may have been deleted many times.
+    if (value === null && !deletes.includes(operation)) continue;
     if (value === undefined || shown.has(value) || !found.has(value) || operation.output === false) continue;
     shown.add(value);
     result.push(operation);
@@ -73,6 +76,7 @@ function sentence(operation: Recorded): string {
       return `${client} read ${showRead(key, found)}`;
     }
     case 'write':
+      if (input.value === null) return `${client} deleted ${key}${ENDINGS[end]}`;
       return `${client} wrote ${showValue(input.value)} to ${key}${ENDINGS[end]}`;
     case 'append':
       return `${client} appended ${showValue(input.value)} to ${key}${ENDINGS[end]}`;

@@ -2,7 +2,7 @@ import { showTime } from '../../../core/kernel/units.js';
 import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
 import { isGone, lostWrite } from './lost-writes.js';
-import { type Recorded, valueAfter, writtenValue } from './recorded.js';
+import { deleteSeenBy, type Recorded, valueAfter, writtenValue } from './recorded.js';
 
 /** What is known about a key that is not linearizable. */
 export interface ViolationContext {
@@ -67,18 +67,23 @@ function registerRead(context: ViolationContext, read: Recorded, value: Scalar):
   const since = showTime(newer.return ?? newer.call);
   const lost = lostWrite(context.all, context.initial, newer, read);
   const stale = { kind: 'stale-read', ...(lost === 'hidden' && { formerKind: 'lost-write' }) };
+  const isDeleted = valueAfter(newer) === null;
+  const done = isDeleted ? `${context.key} had been deleted` : `${held} had been written and acknowledged`;
   if (lost && lost !== 'hidden') {
     const { write, isCertain } = lost;
-    const fate = isCertain ? ': that write is lost' : ', and no later operation finds it';
-    const because = `, but ${held} had been written and acknowledged at ${showTime(write.return ?? write.call)}${fate}`;
+    const ofWrite = isCertain ? ': that write is lost' : ', and no later operation finds it';
+    const fate = isDeleted ? ': the deleted key is back' : ofWrite;
+    const because = `, but ${done} at ${showTime(write.return ?? write.call)}${fate}`;
     return { kind: 'lost-write', observed, because };
   }
   if (newer.input.f === 'read') {
-    return { ...stale, observed, because: `, but ${clientOf(newer)} had already read ${held} at ${since}` };
+    const found = deleteSeenBy(newer, context.all) ? 'found it deleted' : `read ${held}`;
+    return { ...stale, observed, because: `, but ${clientOf(newer)} had already ${found} at ${since}` };
   }
-  const because = isOnlyUpdateUntil(context, newer, read)
-    ? `, but ${context.key} had held ${held} since ${since}`
-    : `, but ${held} had been written and acknowledged at ${since}`;
+  const because =
+    !isDeleted && isOnlyUpdateUntil(context, newer, read)
+      ? `, but ${context.key} had held ${held} since ${since}`
+      : `, but ${done} at ${since}`;
   return { ...stale, observed, because };
 }
 

@@ -105,6 +105,7 @@ export const GROUPS = {
     mayStayDown: value(FLAG),
     leastThroughput: called(AMOUNT),
     mostClients: called(AMOUNT),
+    mostValueBytes: { ...called({ schema: z.number().min(64), is: 'a number of at least 64' }), mayBeOwn: true },
     takesAnyJson: value(FLAG),
     ownWorkloads: value(LIST),
     firstNode: called(oneOf(0, 1)),

@@ -2,6 +2,7 @@ import { variedAmong } from '../../../../core/contracts/system-groups.js';
 import type { Workload } from '../../../../core/contracts/workload.js';
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
+import { offeredOptions } from '../../../../run/plan/offers.js';
 import { longEnough } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
 import { hasLives, LIFE_ELECTIONS, livesOf } from '../../../drawing/lives.js';
@@ -64,7 +65,8 @@ export async function tourOfWorkloads(
     checkBudgetMs,
     ...visit(workload, target, seed),
   };
-  const run = longEnough(own, target.catalogue);
+  const workloadOptions = { ...offeredOptions(workload, target.system), ...own.workloadOptions };
+  const run = longEnough({ ...own, workloadOptions }, target.catalogue);
   // The system may refuse tiny limits.
   const tolerable =
     (await possible.tolerable(run)) ?? (await possible.tolerable({ ...run, systemOptions: plain.systemOptions }));
