@@ -168,7 +168,11 @@ export function drawFaults(
     const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
     const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${place}`));
-    const isTooFast = target.quarry.episodes && name === 'disk' && msOf(options.delay) < LEAST_DISK_DELAY_MS;
+    const isTooFast =
+      target.quarry.episodes &&
+      name === 'disk' &&
+      isBuiltInNemesis(name, target.catalogue) &&
+      msOf(options.delay) < LEAST_DISK_DELAY_MS;
     const delay = isTooFast && { delay: asMs(LEAST_DISK_DELAY_MS) };
     const given = entryFor(nemesis, target.quarry.nemeses)?.options;
     return { name, options: { ...options, ...jump, ...delay, ...damage, ...breaks, ...given }, ifPossible: true };

@@ -36,7 +36,7 @@ export function addHunt(program: Command, session: Session): void {
     startTimeoutFlag('derived from the measured start time'),
     new Option(
       '--without <names>',
-      'never inject these nemeses, fault kinds or kinds of disk damage, such as clock,bit-flip,sectors',
+      'never inject these nemeses, fault kinds or kinds of disk damage, such as clock,bit-flip,sectors; also takes sources of episodes',
     ).argParser((text) => text.split(',').map((name) => name.trim())),
     integerFlag(
       'with-traitors',

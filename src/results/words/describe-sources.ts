@@ -36,10 +36,11 @@ export function describeSource({ name, episodes, wallMs, newCoverage, finds, nev
 }
 
 /** What a longer campaign would add. Undefined if it has had every kind of fault and every scenario. */
-export function describeNeverTried({ sources, fileOperations = {} }: CampaignRecord): string | undefined {
+export function describeNeverTried({ sources, search, fileOperations = {} }: CampaignRecord): string | undefined {
   if (!sources) return undefined;
   const { faults, tried, bySource } = sources;
-  const kinds = Object.keys(faults).filter((kind) => faults[kind] === 0);
+  // A resumed hunt of an older version has had faults that no source has counted.
+  const kinds = Object.keys(faults).filter((kind) => !faults[kind] && !search?.faultKinds?.[kind]);
   const scenarios = Object.values(bySource).flatMap((source) => source.scenarios);
   const part = (some: readonly string[], all: readonly string[], noun: string): string[] =>
     some.length > 0 ? [`${grouped(some.length)} of ${count(all.length, noun)}`] : [];

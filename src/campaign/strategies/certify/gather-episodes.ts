@@ -9,6 +9,7 @@ import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
 import { oneRun, type Peek, type Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
+import { EPISODES_IN_A_RUN } from '../hunt/episodes/run-planner.js';
 import { tallyRun } from '../hunt/episodes/tally.js';
 import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
 import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
@@ -18,9 +19,6 @@ import type { PlannedCampaign } from './plan-campaign.js';
 import { isHarder, loadChosenIn } from './varied-runs.js';
 
 type Turns = AsyncGenerator<Turn | 'wait'>;
-
-/** The most episodes in a run. Short runs try more clusters and options, and lose little if one is inconclusive. */
-const EPISODES_IN_A_RUN = 8;
 
 /** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
 const SPARE_TRIES = 2;
@@ -212,8 +210,7 @@ export class EpisodeGathering {
     };
     const learn: Turn['learn'] = ([run]) => {
       const state = record.classics;
-      if (run)
-        record.sources = tallyRun(record.sources, run, () => ({ source: 'missing-evidence', names: [] })).sources;
+      if (run) record.sources = tallyRun(record.sources, run, () => ({ source: 'missing-evidence' })).sources;
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
       const begun = names.slice(0, episodesIn(run.options));
       const isIdle = ({ name, kinds }: Script['classics'][number]) =>

@@ -20,6 +20,8 @@ export interface Horizon {
 /** Up to this many shards divide the runs of a simulated hunt in the same way. */
 const SHARES = 8;
 
+export const MOST_SITUATIONS = 3000;
+
 export function ofManyRuns(shards: number): Horizon {
   const shares = Math.max(SHARES, shards);
   return { ahead: 64, shares, lanes: shares, varied: 0.5 };
@@ -28,7 +30,13 @@ export function ofManyRuns(shards: number): Horizon {
 /** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. */
 export function ofFewRuns(shards: number): Horizon {
   // The turns of other shards count as ahead too, and each shard should keep its threads busy.
-  return { ...ofManyRuns(shards), ahead: Math.max(24, SHARES * shards), lanes: 1, varied: 0.1, mostSituations: 3000 };
+  return {
+    ...ofManyRuns(shards),
+    ahead: Math.max(24, SHARES * shards),
+    lanes: 1,
+    varied: 0.1,
+    mostSituations: MOST_SITUATIONS,
+  };
 }
 
 /**

@@ -56,7 +56,8 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const quarry = { ...options, systemOptions };
   const hasClients = !hasCommands(quarry, catalogue);
   const episodes = hasClients && (await hasCostlyStart(quarry, catalogue));
-  requireFaultNames(without, catalogue, episodes ? SOURCES.map(({ name }) => name) : []);
+  const sources = episodes ? SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name)) : [];
+  requireFaultNames(without, catalogue, sources);
   const drawer = new RunDrawer({ ...quarry, episodes }, catalogue, nemeses ? familiesWith(nemeses) : families);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
@@ -77,7 +78,9 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const hasTwins = hasClients && (await (await drawer.possible()).treason()) === 'twins';
   const classics = hasClients && families === FAMILIES && { classics: unplayedClassics(hasTwins) };
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...classics };
-  const unwanted = without.map((name) => `${name} (left out by --without)`);
+  const unwanted = without.map(
+    (name) => `${sources.includes(name) ? 'the episodes of the source ' : ''}${name} (left out by --without)`,
+  );
   if (list) unwanted.push(`other faults (left out by --${ownFlagName('nemesis', system)} ${list})`);
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));

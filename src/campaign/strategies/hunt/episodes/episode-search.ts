@@ -9,6 +9,7 @@ import type { RunSummary } from '../../../run-summary.js';
 import { Avoidance } from '../avoidance.js';
 import type { Hunt, Search } from '../clusters/hunted-cluster.js';
 import { stillRare } from '../follow-ups/rare-assertions.js';
+import { MOST_SITUATIONS } from '../horizon.js';
 import type { PlayedClassics } from '../played-classics.js';
 import { singleFaults } from './combinations.js';
 import type { Opening } from './opening.js';
@@ -79,10 +80,11 @@ export class EpisodeSearch implements Search {
     record.sources = sources;
     planned.tally = { sources, files: record.fileOperations };
     this.avoidance.learn(number, run);
-    state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];
+    if (state.reached.length < MOST_SITUATIONS)
+      state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];
     const cameTrue = run.verdict === 'invalid' ? [] : stillRare(run.cameTrue ?? [], state.leads);
     // In the first run, everything is new.
-    const varied = number > this.opening.measuring && run.options.audits ? novel : [];
+    const varied = number > this.opening.measuring && run.options.audits && run.verdict !== 'unknown' ? novel : [];
     if (cameTrue.length + varied.length > 0)
       state.leads.push({ run: number, options: run.options, cameTrue, novel: varied });
   }
@@ -132,6 +134,7 @@ export class EpisodeSearch implements Search {
       const scenarios: string[] = [];
       for (const { name, schedule } of (await source.scenarios?.(context)) ?? [])
         if (name && !scenarios.includes(name) && (await cluster.possible.firstOf([schedule]))) scenarios.push(name);
+      for (const { name, run } of (await source.runs?.(context)) ?? []) if (name && run) scenarios.push(name);
       if (scenarios.length > 0) parts.push({ bySource: { [source.name]: { scenarios } } });
     }
     for (const { name, options } of await singleFaults(cluster.possible)) {

@@ -1,3 +1,4 @@
+import type { Workload } from '../../../../core/contracts/workload.js';
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Sources } from '../../../../results/store/sources.js';
@@ -6,12 +7,18 @@ import { type Episode, EpisodeDrawer, numbered, withEpisodes, withFewKeys } from
 import { onlyFamily } from '../../../drawing/families.js';
 import { type Outline, wishesOf } from '../../../drawing/fresh-run.js';
 import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
-import type { Scenario, Source, SourceContext } from './source.js';
+import { type Counted, namesOf, type Source, type SourceContext } from './source.js';
 import { sourcesFor } from './sources.js';
 import { episodeNumbers, type Origin, tallyPlanned, usualWork } from './tally.js';
 
 /** Enough to pay for a run's start and end. With more, a hunt would try fewer clusters and options. */
-const EPISODES = 8;
+export const EPISODES_IN_A_RUN = 8;
+
+/** Of each five runs, these have another workload than the main one. */
+const OTHER_WORKLOAD = [true, false, false, false, true];
+
+/** The most of the runs that sources get to themselves. One that begins late is far behind, and would get all for long. */
+const WHOLE_RUNS = 0.6;
 
 /** The name under which the runs with episodes of several sources are counted. */
 const MIXED_RUNS = 'mixed runs';
@@ -30,8 +37,8 @@ interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
 }
 
 /** The plan of a run whose episodes all come from one source. */
-export function planOf(source: string, run: RunOptions): Plan {
-  return { run, origins: episodeNumbers(run).map((_, place) => ({ source, names: place === 0 ? [source] : [] })) };
+export function planOf(source: string, run: RunOptions, name?: string): Plan {
+  return { run, origins: episodeNumbers(run).map((_, place) => ({ source, name: place === 0 ? name : undefined })) };
 }
 
 /**
@@ -54,31 +61,33 @@ export class RunPlanner {
     const main = target.workloadOf(plain);
     const sizes = target.sizes();
     const turn = given.shard + (sources.tried[MIXED_RUNS] ?? 0);
-    // Workloads with keys come first, because their sparse load is cheaper.
-    const others = target.workloads
+    // Of equally tried workloads, those with keys come first, because their sparse load is cheaper.
+    const rankOf = (each: Workload): number =>
+      2 * (sources.tried[`workload ${each.name}`] ?? 0) + Number(!withFewKeys(plain, each));
+    const [other = main] = target.workloads
       .filter((each) => each !== main)
-      .sort((left, right) => Number(!withFewKeys(plain, left)) - Number(!withFewKeys(plain, right)));
-    const workload = (turn % 2 === 0 && others[(turn / 2) % others.length]) || main;
+      .sort((left, right) => rankOf(left) - rankOf(right));
+    const workload = OTHER_WORKLOAD[turn % OTHER_WORKLOAD.length] ? other : main;
     this.outline = { nodes: sizes[turn % sizes.length] ?? plain.nodes, workload };
     this.random = new Random(given.seed).fork('sources');
   }
 
   /** Undefined if no source has anything for the cluster. */
   async plan(): Promise<Plan | undefined> {
+    const mayBeWhole = this.random.chance(WHOLE_RUNS);
     for (const source of this.dueSources()) {
-      const context = await this.context();
-      const run = await source.run?.(context, context.tried(source.name));
-      if (run) return planOf(source.name, run);
+      const whole = mayBeWhole && (await this.wholeRunOf(source));
+      if (whole) return whole;
       if (await this.addFrom(source)) break;
     }
     if (!this.begun) return undefined;
-    for (let place = 1; place < EPISODES; place++)
+    for (let place = 1; place < EPISODES_IN_A_RUN; place++)
       for (const source of this.dueSources()) if (await this.addFrom(source)) break;
     const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.given.drawer.possible());
     return episodes.length > 0 ? { run, origins: episodes } : undefined;
   }
 
-  /** The one that would have had least of its share after one more episode comes first. */
+  /** The one that would have had least of its share in the middle of its next episode comes first. */
   private dueSources(): Source[] {
     const { sources, given, random } = this;
     const used = ({ name, share }: Source): number =>
@@ -92,12 +101,20 @@ export class RunPlanner {
     return { ...given, ...cluster, random, tried: (name) => this.sources.tried[name] ?? 0 };
   }
 
+  private async wholeRunOf(source: Source): Promise<Plan | undefined> {
+    const context = await this.context();
+    for (const { name, run } of leastTriedFirst((await source.runs?.(context)) ?? [], context))
+      if (run && (await this.given.avoiding(run)).nemeses.length === run.nemeses.length)
+        return planOf(source.name, run, name);
+    return undefined;
+  }
+
   /** Adds the least tried of the source's scenarios that the run can have in full. Returns false if there is none. */
   private async addFrom(source: Source): Promise<boolean> {
     const context = await this.context();
     const { possible, random } = context;
     for (const scenario of leastTriedFirst((await source.scenarios?.(context)) ?? [], context)) {
-      const { schedule } = scenario;
+      const { name, parts = [], schedule } = scenario;
       if (!(await possible.firstOf([schedule]))) continue;
       const drawer = this.begun ?? (await this.beginWith(schedule));
       if (!drawer.suits(schedule)) continue;
@@ -105,7 +122,8 @@ export class RunPlanner {
       const alone = await possible.tolerable({ ...drawer.run, nemeses: numbered([{ nemeses: faults }]) });
       if (!alone || (await this.given.avoiding(alone)).nemeses.length < faults.length) continue;
       const nemeses = await drawer.audited(faults, drawAuditCrash(faults, this.sources.startCost, random));
-      const origin = { source: source.name, names: [...namesOf(scenario), ...(this.begun ? [] : [MIXED_RUNS])] };
+      const ofRun = this.begun ? [] : [MIXED_RUNS, `workload ${this.outline.workload.name}`];
+      const origin = { source: source.name, name, parts: [...parts, ...ofRun] };
       this.episodes.push({ nemeses, ...origin });
       this.sources = tallyPlanned(this.sources, [origin]);
       this.begun = drawer;
@@ -125,12 +143,8 @@ export class RunPlanner {
   }
 }
 
-function namesOf({ name, parts }: Scenario): readonly string[] {
-  return name === undefined ? parts : [name, ...parts];
-}
-
-function leastTriedFirst(scenarios: readonly Scenario[], { random, tried }: SourceContext): Scenario[] {
-  return random.shuffle(scenarios).sort((left, right) => {
+function leastTriedFirst<Item extends Counted>(items: readonly Item[], { random, tried }: SourceContext): Item[] {
+  return random.shuffle(items).sort((left, right) => {
     const others = namesOf(right).map(tried);
     return (
       namesOf(left)

@@ -1,7 +1,6 @@
-import type { RunOptions } from '../../../../results/store/run-record.js';
 import { auditLike } from '../../../drawing/audits.js';
 import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
-import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import type { SourceContext, WholeRun } from './source.js';
 import { sparseRun } from './sparse-run.js';
 
 const SHORT = { nodes: 1, timeLimitMs: 3000, rate: 20, concurrency: 6 } as const;
@@ -11,15 +10,13 @@ const CRASHES = ['unsynced', 'kill', 'power', 'unsynced'] as const;
 /**
  * A run in which a single node crashes right after its acknowledgements. It is its own quorum, so it may commit by a
  * shortcut that no larger cluster takes. Only an adapter that declares `leastNodes: 1` gets it: others may never serve alone.
- *
- * @returns undefined after the first turn
  */
-export async function singleNode(possible: PossibleRuns, turn: number, seed: number): Promise<RunOptions | undefined> {
+export async function singleNode({ possible, seed }: SourceContext): Promise<WholeRun[]> {
   const { target } = possible;
-  if (turn > 0 || target.system.leastNodes !== 1 || !target.drawsSizes) return undefined;
+  if (target.system.leastNodes !== 1 || !target.drawsSizes) return [];
   const run = sparseRun(target, { ...SHORT, seed, recoveryMs: target.scale.recoveryMs });
   const episodes: Episode[] = [];
   for (const crash of CRASHES) episodes.push({ nemeses: await auditLike(crash, run, possible) });
   const { run: drawn } = await withEpisodes(run, episodes, possible);
-  return drawn.audits ? drawn : undefined;
+  return drawn.audits ? [{ name: 'crashes of a single node', run: drawn }] : [];
 }

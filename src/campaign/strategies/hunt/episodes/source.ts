@@ -12,16 +12,28 @@ export interface Source {
   readonly share: number;
   /** The search takes the least tried one that is possible. */
   scenarios?(context: SourceContext): readonly Scenario[] | Promise<readonly Scenario[]>;
-  /** @param turn how many runs the source has had */
-  run?(context: SourceContext, turn: number): Promise<RunOptions | undefined>;
+  runs?(context: SourceContext): Promise<readonly WholeRun[]>;
 }
 
-export interface Scenario {
+/** The names under which something counts as tried. */
+export interface Counted {
   /** How reports call it. Several scenarios may have one name. Absent: they do not list it. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /** What else is counted. Among scenarios whose names were tried equally often, the first part decides, and so on. */
-  readonly parts: readonly string[];
+  readonly parts?: readonly string[];
+}
+
+export interface Scenario extends Counted {
   readonly schedule: DirectedSchedule;
+}
+
+export interface WholeRun extends Counted {
+  /** Undefined if the cluster cannot have it. */
+  readonly run: RunOptions | undefined;
+}
+
+export function namesOf({ name, parts = [] }: Counted): readonly string[] {
+  return name === undefined ? parts : [name, ...parts];
 }
 
 export interface SourceContext extends Cluster {

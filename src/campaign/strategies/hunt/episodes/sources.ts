@@ -1,21 +1,22 @@
 import { CRASH_SOURCE } from '../../../../results/store/sources.js';
 import { isScripted } from '../../../drawing/chosen-nemeses.js';
 import { CLASSICS } from '../../../drawing/classics.js';
-import { FAMILIES, type Family, schedulesOf } from '../../../drawing/families.js';
+import { FAMILIES, type Family, onlyFamily, schedulesOf } from '../../../drawing/families.js';
 import { chosenSchedules } from '../../../drawing/schedules/any-nemesis.js';
 import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
-import { RELAYS } from '../../../drawing/schedules/laggards.js';
+import { RELAY_OF_FIVE, RELAYS } from '../../../drawing/schedules/laggards.js';
 import { briefly } from '../../../drawing/schedules/notation.js';
 import { GRACEFUL_STOPS, OVERTAKEN_THREADS } from '../../../drawing/schedules/operations.js';
+import { OUTAGES } from '../../../drawing/schedules/outages.js';
 import { CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from '../../../drawing/schedules/races.js';
 import { changesOfLeader, successions } from '../../../drawing/schedules/successions.js';
 import { TWINS } from '../../../drawing/schedules/twins.js';
 import type { Target } from '../../../drawing/target.js';
 import { followAssertion } from '../follow-ups/rare-assertions.js';
-import { steadyRun } from '../steady-runs.js';
+import { steadyFaultsFor, steadyRun } from '../steady-runs.js';
 import { faultsInStates, manyFaults } from './combinations.js';
 import { singleNode } from './single-node.js';
-import type { Scenario, Source, SourceContext } from './source.js';
+import type { Scenario, Source, SourceContext, WholeRun } from './source.js';
 import { variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
 
@@ -23,7 +24,11 @@ type Group = Pick<Family, 'name' | 'needs' | 'schedules'>;
 
 const LAGGING_NODES: readonly Group[] = [
   ...named('setbacks', 'joins'),
-  { name: 'a laggard that leads', needs: ['successor'], schedules: RELAYS },
+  {
+    name: 'a laggard that leads',
+    needs: ['successor'],
+    schedules: ({ possible }) => (Math.max(...possible.target.sizes()) >= 5 ? [RELAY_OF_FIVE, ...RELAYS] : [...RELAYS]),
+  },
   { name: 'a paused laggard', needs: ['successor'], schedules: [HELD_LAGGARD] },
 ];
 
@@ -76,11 +81,11 @@ export const SOURCES: readonly Source[] = [
   { name: 'variations',       share: 2,   scenarios: variations },
   { name: 'bad-disks',        share: 1,   scenarios: inTurn(named('failed writes', 'crashes')) },
   { name: 'bad-networks',     share: 1,   scenarios: inTurn(NETWORKS) },
-  { name: 'other-workloads',  share: 3,   run: ({ possible, seed }, turn) => tourOfWorkloads(possible, turn, seed) },
-  { name: 'single-node',      share: 1,   run: ({ possible, seed }, turn) => singleNode(possible, turn, seed) },
-  { name: 'lasting-faults',   share: 0.3, run: ({ possible, seed }, turn) => steadyRun(possible, turn, seed) },
+  { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads },
+  { name: 'single-node',      share: 0.4, runs: singleNode },
+  { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
-  { name: 'rare-assertions',  share: 8,   run: ({ drawer, leads, random, seed }) => followAssertion(drawer, leads, random, seed) },
+  { name: 'rare-assertions',  share: 8,   runs: rareAssertions },
   { name: 'bare-quorums',     share: 12,  scenarios: inTurn(REPLICAS) },
   { name: 'twins',            share: 25,  scenarios: inTurn(TRAITORS) },
   { name: 'your-nemeses',     share: 3,   scenarios: inTurn(named('plugins')) },
@@ -91,6 +96,18 @@ export const SOURCES: readonly Source[] = [
 export function sourcesFor({ quarry: { nemeses, without = [] }, catalogue }: Target): readonly Source[] {
   if (isScripted(nemeses)) return [CHOSEN];
   return SOURCES.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
+}
+
+async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise<WholeRun[]> {
+  const runs: WholeRun[] = [];
+  for (const [turn, { label }] of steadyFaultsFor(possible, possible.target.plain(seed)).entries())
+    runs.push({ name: label, run: await steadyRun(possible, turn, seed) });
+  if (runs.length > 0) runs.push({ name: 'other long faults', run: await drawer.draw(seed, onlyFamily(OUTAGES)) });
+  return runs;
+}
+
+async function rareAssertions({ drawer, leads, random, seed }: SourceContext): Promise<WholeRun[]> {
+  return [{ run: await followAssertion(drawer, leads, random, seed) }];
 }
 
 /** The groups take turns, and so do the schedules of each. */

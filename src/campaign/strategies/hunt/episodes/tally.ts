@@ -1,11 +1,11 @@
 import { episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
 import { type Sources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
 import type { RunSummary } from '../../../run-summary.js';
+import { type Counted, namesOf } from './source.js';
 
-/** Where an episode comes from, and the names under which it counts as tried. */
-export interface Origin {
+/** Where an episode comes from. */
+export interface Origin extends Counted {
   readonly source: string;
-  readonly names: readonly string[];
 }
 
 /** Beyond this many, a program's log lines must be random, and guide nothing. */
@@ -20,7 +20,7 @@ export function episodeNumbers({ nemeses }: RunOptions): number[] {
 /** Adds a finished run to the tally. Also returns its episodes that reached new coverage. */
 export function tallyRun(
   before: Sources | undefined,
-  { options, yields, counts }: RunSummary,
+  { options, yields, counts, stoppedBy }: RunSummary,
   originOf: (episode: number) => Origin,
 ): { sources: Sources; novel: { episode: number; points: number }[] } {
   const reached = new Set(before?.reached);
@@ -29,15 +29,16 @@ export function tallyRun(
     reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
   const episodes = episodeNumbers(options).map((episode, place) => {
     const { work = 0, wallMs = 0, failures = [], reached: all } = yields?.episodes[place] ?? {};
-    const { source, names } = originOf(episode);
+    const { source, name, parts = [] } = originOf(episode);
     const points = newAmong(all);
-    const finds = failures.filter((name) => !found.includes(name));
+    const finds = failures.filter((failure) => !found.includes(failure));
     const part: SourcesPart = {
       // A run that did not start must cost something too, or its source would stay due.
       bySource: {
         [source]: { episodes: 1, work: work || usualWork(before), wallMs, newCoverage: points.length, finds },
       },
-      tried: triedOnce(names),
+      // A report must not claim the scenarios of a run that was never judged in full.
+      tried: triedOnce({ name: stoppedBy ? undefined : name, parts }),
       reached: points,
     };
     // A variation of a failing episode would find the same failure again.
@@ -56,7 +57,7 @@ export function tallyRun(
 
 /** Adds episodes that have not ended, at the cost that those of their sources usually have. */
 export function tallyPlanned(before: Sources, origins: readonly Origin[]): Sources {
-  const planned = origins.map(({ source, names }) => ({
+  const planned = origins.map(({ source, ...names }) => ({
     bySource: { [source]: { episodes: 1, work: usualWork(before, source) } },
     tried: triedOnce(names),
   }));
@@ -70,6 +71,6 @@ export function usualWork(sources: Sources | undefined, source = ''): number {
   return all.reduce((sum, { work }) => sum + work, 0) / all.reduce((sum, { episodes }) => sum + episodes, 0) || 1;
 }
 
-function triedOnce(names: readonly string[]): Sources['tried'] {
-  return Object.fromEntries(names.map((name) => [name, 1]));
+function triedOnce(counted: Counted): Sources['tried'] {
+  return Object.fromEntries(namesOf(counted).map((name) => [name, 1]));
 }

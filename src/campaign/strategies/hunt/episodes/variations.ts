@@ -10,6 +10,9 @@ const BEST = 6;
 /** A variation of a variation must not grow for ever. */
 const MOST_NEMESES = 6;
 
+/** Enough for any scenario. Larger clusters are too costly to ask for. */
+const MOST_NODES = 5;
+
 /** Episodes that reached something new, with other times and one more fault. */
 export async function variations({ leads, possible, random, tried }: SourceContext): Promise<Scenario[]> {
   const faults = await singleFaults(possible);
@@ -23,8 +26,10 @@ export async function variations({ leads, possible, random, tried }: SourceConte
   return all
     .sort((left, right) => right.score - left.score)
     .slice(0, BEST)
-    .map(({ part, options: { nemeses }, episode }) => {
-      const own = nemeses.filter((each) => episodeOf(each) === episode && 'duration' in each.options).map(loosened);
+    .map(({ part, options: { nemeses, nodes }, episode }) => {
+      const own = nemeses
+        .filter((each) => episodeOf(each) === episode && 'duration' in each.options)
+        .map((each) => ({ ...loosened(each), nodes: Math.min(nodes, MOST_NODES) }));
       return {
         parts: [part],
         schedule: [...own, ...random.shuffle(faults).slice(0, own.length < MOST_NEMESES ? 1 : 0)],
@@ -37,7 +42,9 @@ function loosened({
   options: { episode: _, duration, interval, ...rest },
 }: RunOptions['nemeses'][number]): DirectedNemesis {
   const options = Object.fromEntries(Object.entries(rest).map(([option, value]) => [option, String(value)]));
-  return { name, options, lastsMs: around(duration), pausesMs: around(interval), isUnscaled: true };
+  // Short logs keep any snapshot that the episode had.
+  const wishes = { outrunsLog: true, ...(name === 'byzantine' && { hasTraitors: true as const }) } as const;
+  return { name, options, ...wishes, lastsMs: around(duration), pausesMs: around(interval), isUnscaled: true };
 }
 
 function around(time: unknown): Range {

@@ -10,6 +10,7 @@ import { acceptedBy, asMs, drawOptions, NEAR_DEFAULT } from '../../../drawing/op
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 import type { Target } from '../../../drawing/target.js';
+import type { SourceContext, WholeRun } from './source.js';
 
 const SHORT = { timeLimitMs: 4000, concurrency: 10 } as const;
 
@@ -33,29 +34,35 @@ type Visit = (workload: Workload, target: Target, seed: number) => Partial<RunOp
  * The runs of the workloads without keys. Watches, leases and locks use other code than registers do, and a server's hunt
  * makes too few runs to draw each of them by chance. Each meets a snapshot and restarts. If it has watches or leases, it
  * gets another run in which their lives are short.
- *
- * @returns undefined once each has had its turn
  */
-export async function tourOfWorkloads(
+export async function tourOfWorkloads({
+  possible,
+  seed,
+}: Pick<SourceContext, 'possible' | 'seed'>): Promise<WholeRun[]> {
+  const { target } = possible;
+  if (target.quarry.workload || target.quarry.nemeses) return [];
+  const runs: WholeRun[] = [];
+  for (const workload of target.workloads.filter(
+    (each) => each.onlyTogether && !withFewKeys(target.plain(seed), each),
+  )) {
+    runs.push({
+      name: `${workload.name} through a snapshot and restarts`,
+      run: await runOf(workload, outlivingFaults, possible, seed),
+    });
+    if (hasLives(workload) || workload.atHighestRate)
+      runs.push({ name: `${workload.name} with a paused leader`, run: await runOf(workload, busy, possible, seed) });
+  }
+  return runs;
+}
+
+async function runOf(
+  workload: Workload,
+  visit: Visit,
   possible: PossibleRuns,
-  turn: number,
   seed: number,
 ): Promise<RunOptions | undefined> {
   const { target } = possible;
-  if (target.quarry.workload || target.quarry.nemeses) return undefined;
   const plain = target.plain(seed);
-  const workloads = target.workloads
-    .filter((each) => each.onlyTogether && !withFewKeys(plain, each))
-    .sort((left, right) => Number(!left.atHighestRate) - Number(!right.atHighestRate));
-  const tour = workloads.flatMap((workload) =>
-    (hasLives(workload) || workload.atHighestRate ? [outlivingFaults, busy] : [outlivingFaults]).map((visit) => ({
-      workload,
-      visit,
-    })),
-  );
-  const due = tour[turn];
-  if (!due) return undefined;
-  const { workload, visit } = due;
   const { recoveryMs, checkBudgetMs } = target.scale;
   const own = {
     ...plain,

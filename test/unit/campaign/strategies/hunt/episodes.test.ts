@@ -1,12 +1,14 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
+import { notPerformed } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
-import { episodeNumbers } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
+import { episodeNumbers, tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
 import { episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
+import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
@@ -112,6 +114,21 @@ describe('the sources of episodes', () => {
     expect(renderCampaignHtml(long.record)).toContain('create:/data/#.log');
   });
 
+  it('give the main workload three nodes early, and name the runs of other workloads that are still to come', async () => {
+    const { runs, record } = await hunted({ runs: 9, options: { workload: undefined } });
+    const mixed = runs.slice(2).filter((run) => episodesIn(run) === 8);
+    expect(mixed.map(({ workload, nodes }) => `${workload} ${nodes}`)).toContain('register 3');
+    expect(new Set(mixed.map(({ workload }) => workload)).size).toBeGreaterThan(1);
+    const others = sourceRows(record)?.find(({ name }) => name === 'other-workloads');
+    expect(Math.min(Number(others?.episodes), Number(others?.neverTried.length))).toBeGreaterThan(0);
+  });
+
+  it('claim no scenario of a run that did not start', () => {
+    const run = notPerformed({ title: '', keeps: 'never', options: long.runs[2] as RunOptions }, 'no start', false);
+    const { tried } = tallyRun(undefined, run, () => ({ source: 'any', name: 'scenario', parts: ['part'] })).sources;
+    expect(Object.keys(tried)).toEqual(['part']);
+  });
+
   it('can be switched off', async () => {
     const { bySource } = await hunted({ runs: 5, options: { without: ['many-faults'] } });
     expect(Object.keys(bySource)).toContain('lagging-nodes');
@@ -159,9 +176,9 @@ describe('the audits of episodes', () => {
     expect(new Set(bare(runs.slice(2)))).toEqual(new Set(['kill', 'partition']));
   });
 
-  it('crash a single node in one run, if its adapter says that one node is a cluster and the user gives no size', async () => {
+  it('crash a single node if its adapter says that one node is a cluster and the user gives no size', async () => {
     const single = ({ runs }: typeof long) => runs.filter(({ nodes }) => nodes === 1);
-    expect(crashesOf(single(long)).map(({ name }) => name)).toEqual(['power', 'kill', 'power', 'power']);
+    expect(crashesOf(single(long).slice(0, 1)).map(({ name }) => name)).toEqual(['power', 'kill', 'power', 'power']);
     const runs = 1 + long.runs.findIndex(({ nodes }) => nodes === 1);
     expect(single(await hunted({ runs: runs + 2, adapter: { leastNodes: 2 } }))).toEqual([]);
     expect(single(await hunted({ runs: runs + 2, options: { nodes: 3 } }))).toEqual([]);

@@ -98,25 +98,25 @@ describe('the table of families', () => {
 });
 
 describe('the runs of a server', () => {
-  it('soon try each workload without keys, those that race first', async () => {
+  it('try each workload without keys', async () => {
     const raft = find('system', 'raft', catalogue.systems);
     const { offers } = find('system', 'etcd', catalogue.systems);
     const systems = new Map([['raft', { ...raft, offers }]]);
     const possible = await new RunDrawer(RAFT, { ...catalogue, systems }).possible();
-    const runs = await Promise.all(Array.from({ length: 30 }, (_, at) => tourOfWorkloads(possible, at, 1)));
-    expect(runs[1]).toMatchObject({
+    const runs = (await tourOfWorkloads({ possible, seed: 1 })).map(({ run }) => run);
+    const [lasting, busy] = runs.filter((run) => run?.workload === 'watch');
+    expect(busy).toMatchObject({
       workload: 'watch',
       rate: 150,
       nemeses: [{ name: 'pause' }, { name: 'partition' }],
     });
-    expect(runs.at(-1)).toBeUndefined();
 
     const restarted = runs.filter((run) => run?.nemeses.some(({ name }) => name === 'kill'));
-    expect(restarted[0]).toBe(runs[0]);
+    expect(restarted).toContain(lasting);
     expect(restarted.map((run) => run?.workload)).toEqual(expect.arrayContaining(['watch', 'lock', 'registry']));
     for (const run of restarted) expect(Number(run?.systemOptions.snapshotEntries)).toBeLessThanOrEqual(32);
-    expect(runs[0]?.workloadOptions.compactions).toBe('0');
-    expect(msOf(runs[0]?.workloadOptions.life)).toBeGreaterThan(5000);
+    expect(lasting?.workloadOptions.compactions).toBe('0');
+    expect(msOf(lasting?.workloadOptions.life)).toBeGreaterThan(5000);
   });
 
   inTurn(it)('change the leader under reads alone, and draw long lives for watches and leases', async () => {
