@@ -185,7 +185,9 @@ class EvidenceChecker implements Checker {
       ...this.ofTraitors(),
       ...this.missed(),
       ...this.stops.warnings,
-      ...this.declined().map((name) => `Not tested: ${name} (no node carried it out).`),
+      ...this.declined()
+        .filter((name) => this.injectedBy.has(name) || !this.isOfEpisodes(name))
+        .map((name) => `Not tested: ${name} (no node carried it out).`),
       ...(this.sparesNodes
         ? ['The faults affected only auxiliary machines or their links, and no node of the cluster.']
         : []),
@@ -239,12 +241,14 @@ class EvidenceChecker implements Checker {
    */
   private idleTraitors(): string | undefined {
     const idle = this.treasons.idle();
-    const isOptional = (name: string) => {
-      const own = this.options.nemeses.filter((nemesis) => nemesis.name === name);
-      return own.length > 0 && own.every((nemesis) => nemesis.isOptional);
-    };
     const hasOthers = [...this.confirmedBy].some(([name, confirmed]) => confirmed > 0 && !idle.has(name));
-    return [...idle].find(([name]) => !hasOthers || !isOptional(name))?.[1];
+    return [...idle].find(([name]) => !hasOthers || !this.isOfEpisodes(name))?.[1];
+  }
+
+  /** Whether the nemesis plays only in episodes, which the run need not reach. */
+  private isOfEpisodes(name: string): boolean {
+    const own = this.options.nemeses.filter((nemesis) => nemesis.name === name);
+    return own.length > 0 && own.every((nemesis) => nemesis.isOptional);
   }
 
   private ofTraitors(): string[] {
