@@ -15,6 +15,7 @@ import { FAULT_KINDS } from '../core/ports/fault-kinds.js';
 import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
 import type { Functions } from '../core/ports/functions.js';
 import type { Identities } from '../core/ports/keys.js';
+import { AvoidedPlaces } from '../core/ports/places.js';
 import type { Programs } from '../core/ports/programs.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
 import type { SdkListener } from './assertions/messages.js';
@@ -90,6 +91,8 @@ export interface SimulatorSettings {
   readonly awaitedFunctions: readonly string[];
   /** Whether threads may be held at functions. */
   readonly holdsThreads: boolean;
+  /** The harm that the files of guests are spared. */
+  readonly avoided: AvoidedPlaces;
   /**
    * Called every few simulation events. A simulation blocks the event loop, so real timers do not fire; this callback
    * lets the caller do periodic work instead. It may abort `signal`.
@@ -114,6 +117,8 @@ export interface NodeObservers {
   readonly onDiskStep: (timeUs: Micros, node: NodeId, step: string, path: string, isStarting?: boolean) => void;
   /** Called when a guest of the simulator has lost power. */
   readonly onDiskLoss: (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]) => void;
+  /** Called when a `disk-error` fault has made a call of a guest fail. */
+  readonly onDiskError: (timeUs: Micros, node: NodeId, path: string) => void;
   /** Called for each trapped system call of a Linux program in the simulator. Setting it slows the run down. */
   readonly onCall: (timeUs: Micros, node: NodeId, text: string) => void;
   /** Receives what a program writes to its stderr, in pieces, during the run. */
@@ -174,6 +179,7 @@ const DEFAULTS: Settings = {
   seesFunctions: false,
   awaitedFunctions: [],
   holdsThreads: false,
+  avoided: new AvoidedPlaces(),
   onBusy: () => {},
   onlooker: undefined,
 };

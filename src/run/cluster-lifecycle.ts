@@ -105,7 +105,7 @@ function faultSettings(run: RunContext): FaultSettings {
   };
 }
 
-function simulatorSettings({ plan, environment, cutOff, progress, commands }: RunContext): SimulatorSettings {
+function simulatorSettings({ plan, environment, cutOff, progress, commands, avoided }: RunContext): SimulatorSettings {
   const { options } = plan;
   return {
     isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
@@ -121,6 +121,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands }: Ru
     pinsHost: options.pinsHost === true,
     hasLinuxTcp: options.linuxTcp === true,
     holdsThreads: options.holdsThreads === true,
+    avoided,
     seesFunctions: awaitsFunctions(plan) || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],
     onlooker: environment.onlooker,
@@ -138,6 +139,7 @@ function nodeObservers({ hooks, recorder }: RunContext): Optional<NodeObservers>
     onLogLine: hooks.listener('onLogLine', isRecording),
     onDiskStep: hooks.listener('onDiskStep', isRecording),
     onDiskLoss: hooks.listener('onDiskLoss', isRecording),
+    onDiskError: hooks.listener('onDiskError', isRecording),
     onCall: hooks.listener('onCall', isRecording),
     onAnswer: hooks.listener('onAnswer'),
     onStderr: hooks.listener('onStderr'),

@@ -13,6 +13,7 @@ import type { CrashEvent, Excuse, NoteEvent, Phase } from '../core/history/event
 import type { NodeId } from '../core/kernel/ids.js';
 import { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
+import { AvoidedPlaces } from '../core/ports/places.js';
 import { RunWriter } from '../results/run-writer.js';
 import { asWriteError, type RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
@@ -51,6 +52,7 @@ export class RunContext {
 
   readonly cues = new Cues();
   readonly files: FileOperations;
+  readonly avoided: AvoidedPlaces;
   readonly faulty: FaultyNodes;
   readonly members: ChangedMembers;
   /** Only if all names in the run's schedule stand for roles. */
@@ -100,6 +102,7 @@ export class RunContext {
     if (ownNames.length > 0) this.facts.hostNames = ownNames.map((pair) => pair.join(' is ')).join(', ');
     this.progress = new ProgressReporter(plan, this.counts, waitedUs, environment.onProgress);
     this.files = new FileOperations(options.triedFiles);
+    this.avoided = new AvoidedPlaces(options.avoids);
     this.faulty = new FaultyNodes(plan);
     this.members = new ChangedMembers(options.nodes, system);
     this.roles = options.schedule?.firstLeader === undefined ? undefined : new Roles();

@@ -100,7 +100,7 @@ export class Testbed {
   get faultContext() {
     const { clock, injector, leader } = this;
     const { nodes, functions } = this.cluster;
-    const { plan, cues, files, note, signal, roles, facts } = this.run;
+    const { plan, cues, files, avoided, note, signal, roles, facts } = this.run;
     const isOtherProgram = isOfOtherProgram(plan.options.schedule, facts);
     return {
       isOtherProgram,
@@ -111,6 +111,7 @@ export class Testbed {
       functions,
       cues,
       files,
+      avoided,
       note,
       signal,
       roles,

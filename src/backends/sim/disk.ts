@@ -2,6 +2,7 @@ import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { AimedLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
+import { AvoidedPlaces } from '../../core/ports/places.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import type { FailingCall } from './files/failing-call.js';
 import type { File, FlippedBit } from './files/file.js';
@@ -39,10 +40,12 @@ export class SimDisk {
    * nothing back by itself, and when it is full it refuses new files but fills holes.
    */
   isOlder = false;
+  avoided = new AvoidedPlaces();
   /** Whether a guest has found the disk full or unreadable, or has read a file with a flipped bit. */
   wasFaultMet = false;
   /** The call that a `disk-error` fault makes fail. */
   failingCall: FailingCall | undefined;
+  onFailedCall: ((path: string) => void) | undefined;
   /** Present if other machines see some of its files. */
   observer: DiskObserver | undefined;
   /** Time at which the last queued operation completes. The disk executes one at a time. */
@@ -111,6 +114,7 @@ export class SimDisk {
   /** Applies a power loss to the file system. Call it after the process has died. */
   losePower(damage: readonly PowerDamage[], random = this.random, aimed?: readonly AimedLoss[]): Losses {
     this.dropQueue();
+    this.system.protect(this.avoided);
     const losePower = () => this.system.losePower(damage, random, this.nowUs, aimed, this.isOlder);
     return this.world.onlooker?.onPowerFailure(this, losePower) ?? losePower();
   }

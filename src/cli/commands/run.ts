@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
+import { isPlace, PLACE_FORMS } from '../../core/ports/places.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { HEALS, type RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
@@ -40,6 +41,7 @@ interface RunFlags extends LoadFlags {
   readonly restartCrashed?: boolean;
   readonly mostFaulty?: number;
   readonly holdsThreads?: boolean;
+  readonly avoid?: string[];
   readonly triedFiles?: string;
   readonly startTimeout?: number;
   readonly nodeClients?: number;
@@ -102,6 +104,11 @@ export function addRun(program: Command, session: Session): void {
       '--tried-files <counts>',
       'crashes of earlier runs at each file operation, for at=any-file; a hunt sets this',
     )
+    .option(
+      '--avoid <place>',
+      'keep faults away from a place, such as undone:rename:snap/db; may be repeated',
+      withPlace,
+    )
     .optionsGroup('Verdict and results:')
     .addOption(checkBudgetFlag())
     .addOption(seedFlag())
@@ -150,12 +157,18 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     ...(flags.mostFaulty !== undefined && { mostFaulty: flags.mostFaulty }),
     ...(flags.holdsThreads && { holdsThreads: true }),
     ...(flags.triedFiles && { triedFiles: Object.fromEntries(flags.triedFiles.split(',').map(triedFile)) }),
+    ...(flags.avoid && { avoids: flags.avoid }),
     ...(nodeClients && { nodeClients }),
     ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: flags.checkBudget,
     seed: flags.seed ?? randomSeed(),
     ...switched(flags.turnOff?.split(',').map(defaultNamed) ?? [], false),
   };
+}
+
+function withPlace(text: string, earlier: readonly string[] | undefined): string[] {
+  if (isPlace(text)) return [...(earlier ?? []), text];
+  throw badValue('avoid', text, `Write ${PLACE_FORMS}.`);
 }
 
 function triedFile(text: string): [operation: string, crashes: number] {

@@ -49,6 +49,7 @@ import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
+import { describeLimits } from '../../results/words/describe-limits.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
 import { advisesOffer } from '../../run/plan/offers.js';
@@ -130,6 +131,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     describeAvoided(record),
     describeReadings(record),
     describeNeverTaken(record),
+    verdict !== 'invalid' && describeLimits(record),
     describeGaps(record.functions),
     describeAssertions(record.assertions),
     verbose && record.calibration && describeCalibration(record.calibration),

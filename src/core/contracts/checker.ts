@@ -112,6 +112,8 @@ export interface Anomaly {
     readonly logs?: string | undefined;
     /** The kinds of the faults at that time or just before, and `restart`. The closest comes first. */
     readonly triggers?: readonly string[] | undefined;
+    /** Where those faults did their harm, as `--avoid` takes it. The likeliest comes first. */
+    readonly places?: readonly string[] | undefined;
   };
   /** Nodes that are involved. */
   readonly nodes?: readonly NodeId[];

@@ -128,6 +128,8 @@ export class GuestNode extends SimNode {
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues, cluster.options.system.options);
     this.disk.isOlder = cluster.options.isOlderDisk;
+    this.disk.avoided = cluster.options.avoided;
+    this.disk.onFailedCall = (path) => cluster.options.onDiskError?.(cluster.world.nowUs, id, path);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
     this.restarts = new Restarts(id, role.tiesOf?.(id) ?? {}, {
       ...cluster.options,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
+import { PLACE, PLACE_FORMS } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { fileOperationsSchema } from './file-operations.js';
@@ -35,6 +36,7 @@ const anomalySchema = z.object({
       faults: z.string().optional(),
       losses: z.string().optional(),
       staleFiles: z.array(z.string()).readonly().optional(),
+      places: z.array(z.string()).readonly().optional(),
       reports: z.string().optional(),
       logs: z.string().optional(),
       triggers: z.array(z.string()).readonly().optional(),
@@ -245,6 +247,8 @@ export const runOptionsSchema = z.object({
    * such holds sets it. Its schedules keep it, and so does its record if it left out the episodes with the holds.
    */
   holdsThreads: z.boolean().optional(),
+  /** Places at which no fault is aimed unless it names them, and harm that files are spared (`core/ports/places.ts`). */
+  avoids: z.array(z.string().regex(PLACE, `must be a place, such as ${PLACE_FORMS}`)).optional(),
   /** How often earlier runs have crashed a node at each file operation that they saw. `at=any-file` goes on from there. */
   triedFiles: z.record(z.string(), z.number().int().nonnegative()).optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */

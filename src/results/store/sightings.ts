@@ -7,6 +7,8 @@ const natural = z.number().int().nonnegative();
 export const triggerCountsSchema = z.object({
   times: natural,
   triggers: z.array(z.object({ name: z.string(), near: natural, closest: natural })),
+  /** Where faults had done their harm before it, the likeliest first. */
+  places: z.array(z.string()).optional(),
 });
 
 /** All runs of a hunt that had a failure, also those that count for another. */

@@ -125,6 +125,8 @@ export const huntStateSchema = z.object({
         traits: z.array(z.string()),
         /** In a run with episodes: what came with the failure. */
         counts: triggerCountsSchema.optional(),
+        /** The places that the run avoided. */
+        avoids: z.array(z.string()).optional(),
       }),
     )
     .optional(),

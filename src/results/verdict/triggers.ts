@@ -9,13 +9,19 @@ export const USUALLY = 0.75;
 /** A fault that is seldom the closest one is only the background of the others. */
 const LEAST_CLOSEST = 1 / 3;
 
+export const MOST_PLACES = 4;
+
 export function countTriggers(anomalies: RunRecord['checks'][number]['anomalies']): TriggerCounts {
   return sumOfCounts(
-    anomalies.map(({ circumstances: { triggers = [] } = {} }) => {
+    anomalies.map(({ circumstances: { triggers = [], places = [] } = {} }) => {
       const [first] = triggers;
       const isClosest = (name: string) =>
         name === first || (name === 'restart' && kindsWith('restarts').some((kind) => kind === first));
-      return { times: 1, triggers: triggers.map((name) => ({ name, near: 1, closest: Number(isClosest(name)) })) };
+      return {
+        times: 1,
+        places: [...places],
+        triggers: triggers.map((name) => ({ name, near: 1, closest: Number(isClosest(name)) })),
+      };
     }),
   );
 }
@@ -26,7 +32,20 @@ export function sumOfCounts(all: readonly TriggerCounts[]): TriggerCounts {
     const sum = sums.get(name);
     sums.set(name, { name, near: near + (sum?.near ?? 0), closest: closest + (sum?.closest ?? 0) });
   }
-  return { times: all.reduce((sum, { times }) => sum + times, 0), triggers: [...sums.values()] };
+  const places = commonestPlaces(all);
+  return {
+    times: all.reduce((sum, { times }) => sum + times, 0),
+    triggers: [...sums.values()],
+    ...(places.length > 0 && { places }),
+  };
+}
+
+function commonestPlaces(all: readonly TriggerCounts[]): string[] {
+  const timesOf = (place: string): number =>
+    all.reduce((sum, { times, places }) => sum + (places?.includes(place) ? times : 0), 0);
+  return [...new Set(all.flatMap(({ places = [] }) => places))]
+    .sort((left, right) => timesOf(right) - timesOf(left))
+    .slice(0, MOST_PLACES);
 }
 
 /** What sets a failure's occurrences apart: of the triggers near this `share` of them, the one that was mostly the closest. */

@@ -1,4 +1,5 @@
 import { count, enumerated } from '../../core/kernel/count.js';
+import { describePlace } from '../../core/ports/places.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import { nameOf, sameFailure } from '../verdict/failure.js';
 import { type CountedFailure, sharedStaleFiles, sightingOf } from '../verdict/sightings.js';
@@ -34,6 +35,8 @@ export function describeSign(sign: FoundFailure, cause: FoundFailure, record: Ca
 
 /** "To find other failures, the hunt left restart out of 12 runs." Undefined if nothing was. */
 export function describeAvoided({ hunt }: CampaignRecord): string | undefined {
-  const parts = Object.entries(hunt?.avoided ?? {}).map(([trigger, runs]) => `${trigger} out of ${count(runs, 'run')}`);
+  const parts = Object.entries(hunt?.avoided ?? {}).map(
+    ([trigger, runs]) => `${describePlace(trigger)} out of ${count(runs, 'run')}`,
+  );
   return parts.length > 0 ? `To find other failures, the hunt left ${enumerated(parts)}.` : undefined;
 }

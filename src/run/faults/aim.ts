@@ -7,6 +7,7 @@ import type { Clock } from '../../core/ports/clock.js';
 import { ANY_FILE, AT_START, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import { functionsNamed, lockOf, partsOf } from '../../core/ports/function-names.js';
 import { type Entered, type Functions, shortName, type Wanted } from '../../core/ports/functions.js';
+import type { AvoidedPlaces } from '../../core/ports/places.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
@@ -54,6 +55,7 @@ interface AimContext {
   readonly nodes: readonly NodeId[];
   readonly functions: Functions | undefined;
   readonly files: FileOperations;
+  readonly avoided: AvoidedPlaces;
   readonly load: FaultLoad | undefined;
   /** The nodes that an audit keeps away. Default: none. */
   readonly absent?: () => readonly NodeId[];
@@ -99,13 +101,13 @@ export class Aim {
 
   /** The same for a file operation. Clients keep the nodes writing meanwhile. */
   async nextFile({ at, after }: PlannedNemesis, given: Omit<FileWait, 'clock'>): Promise<Entered | undefined> {
-    const { clock, files, load } = this.context;
+    const { clock, files, avoided, load } = this.context;
     const { name = ANY_FILE, entry = 1 } = at ?? {};
     const wait = { ...given, clock };
     const isAtStart = name.endsWith(AT_START);
     const waiting = isAnyFile(name)
       ? this.leastTried.next(wait, {
-          isWanted: (operation) => !isAtStart || operation.endsWith(AT_START),
+          isWanted: (operation) => (!isAtStart || operation.endsWith(AT_START)) && !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
         })
@@ -136,7 +138,7 @@ export class Aim {
     while (clock.nowUs() < untilUs && !signal.aborted) {
       const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';
       const { places, quietUs, waitUs, lastEntry } = ANY[way];
-      const functions = this.lotteries[way].draw(all.names('run'), places, random);
+      const functions = this.lotteries[way].draw(this.context.avoided.otherFunctions(all.names('run')), places, random);
       const node = random.chance(ONE_NODE_SHARE) ? random.pick(nodes) : undefined;
       const waiting = all.next({
         functions,
@@ -161,7 +163,7 @@ export class Aim {
     wanted: Omit<Wanted, 'functions'>,
   ): Promise<Entered | undefined> {
     const among = all.names(random.chance(RUN_BEFORE_SHARE) ? 'run' : 'known');
-    const functions = this.lotteries.rare.draw(among, RARE.places, random);
+    const functions = this.lotteries.rare.draw(this.context.avoided.otherFunctions(among), RARE.places, random);
     const entered = await all.next({ ...wanted, functions, notBeforeUs: this.context.clock.nowUs() + RARE.quietUs });
     this.lotteries.rare.learn(functions, entered?.function);
     return entered;

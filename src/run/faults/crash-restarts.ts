@@ -6,7 +6,7 @@ import type { FaultInjector } from './fault-injector.js';
 
 const DOWN_US = usFromMs(200);
 
-/** A node that crashes again and again stays down after this many restarts. */
+/** A node that crashes again and again stays down after this many restarts in one episode, or in a run without any. */
 const MOST_RESTARTS = 5;
 
 /**
@@ -37,6 +37,15 @@ export class CrashRestarts {
       () => this.pending.delete(node),
       () => {},
     );
+  }
+
+  /** Resolves when each crashed node has come back, or stays down. */
+  async untilDone(): Promise<void> {
+    while (this.pending.size > 0) await Promise.all(this.pending.values());
+  }
+
+  onEpisodeEnd(): void {
+    this.crashes.clear();
   }
 
   /** Begins no more restarts, and waits for those in progress. */

@@ -1,4 +1,4 @@
-import { leavesOutsiders } from '../../checkers/liveness/health.js';
+import { AFTER_CRASH, leavesOutsiders } from '../../checkers/liveness/health.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -57,8 +57,8 @@ export interface InjectorContext {
 
 /** Injects and heals a run's faults, records both, and knows which are in force. */
 export class FaultInjector {
-  /** Whether a node did not come back when its fault was healed. */
-  hasLostNode = false;
+  /** The faults after whose heal a node did not come back. */
+  private lost: Fault[] = [];
   private readonly active = new Map<number, ActiveFault>();
   /** Ids of faults that stay in force to the end of the run. */
   private readonly lasting = new Set<number>();
@@ -85,6 +85,10 @@ export class FaultInjector {
   private changes = 0;
 
   constructor(private readonly context: InjectorContext) {}
+
+  get hasLostNode(): boolean {
+    return this.lost.length > 0;
+  }
 
   get faulty(): FaultyNodes {
     return this.context.faulty;
@@ -267,7 +271,8 @@ export class FaultInjector {
       injected.undo((node) => this.beginJoin(node)),
     );
     if (injected.probe.confirmed && probe.confirmed) this.context.members?.end(id);
-    this.hasLostNode ||= !probe.confirmed && takenBy(fault).some((node) => !this.context.traitors?.has(node));
+    if (!probe.confirmed && takenBy(fault).some((node) => !this.context.traitors?.has(node))) this.lost.push(fault);
+    if (probe.confirmed && nemesis === AFTER_CRASH) for (const node of takenBy(fault)) this.regain(node);
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);
     if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));
@@ -281,6 +286,11 @@ export class FaultInjector {
       else if (!isReleased) this.away.delete(node);
     }
     record(event);
+  }
+
+  /** A crashed node has come back, which makes up for the restart in which it crashed. */
+  private regain(node: NodeId): void {
+    this.lost = this.lost.filter((fault) => !(hasTrait(fault.kind, 'restarts') && takenBy(fault).includes(node)));
   }
 
   private beginJoin(node: NodeId): void {

@@ -2,7 +2,13 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import { AT_START, countedAs, namesOperation, withoutNumbers } from '../../core/ports/file-operations.js';
+import {
+  AT_START,
+  countedAs,
+  namesOperation,
+  parseFileOperation,
+  withoutNumbers,
+} from '../../core/ports/file-operations.js';
 import type { Entered, Entry } from '../../core/ports/functions.js';
 import type { FileOperationCounts } from '../../results/store/file-operations.js';
 
@@ -28,6 +34,9 @@ export class FileOperations {
   readonly counts: FileOperationCounts = {};
   private readonly known: Set<string>;
   private readonly names = new Map<string, string>();
+  /** By node: the file that its latest operation has created. */
+  private readonly created = new Map<NodeId, string | undefined>();
+  private readonly scratch = new Set<string>();
   /** Each returns whether it has taken the operation. */
   private readonly waiters = new Set<(...made: Parameters<Choice>) => boolean>();
 
@@ -38,10 +47,7 @@ export class FileOperations {
 
   stepped(timeUs: Micros, node: NodeId, step: string, path: string, isStarting: boolean): void {
     if (step === 'write' || !path.startsWith('/') || OF_RUNTIME.test(path)) return;
-    const when = isStarting ? AT_START : '';
-    const name = getOrAdd(this.names, step + when + path, () =>
-      countedAs(`${step}:${withoutNumbers(path)}${when}`, [...this.known]),
-    );
+    const name = this.nameOf(step, path, isStarting);
     if (this.known.size >= MOST_OPERATIONS && !this.known.has(name)) return;
     this.known.add(name);
     this.counts[name] ??= { seen: 0, crashes: 0 };
@@ -49,9 +55,29 @@ export class FileOperations {
     for (const takes of this.waiters) if (takes(node, name, timeUs)) return;
   }
 
+  nameOf(step: string, path: string, isStarting = false): string {
+    const when = isStarting ? AT_START : '';
+    return getOrAdd(this.names, step + when + path, () =>
+      countedAs(`${step}:${withoutNumbers(path)}${when}`, [...this.known]),
+    );
+  }
+
+  /** Call it for each step, also before the load. */
+  findScratch(node: NodeId, step: string, path: string): void {
+    if (step === 'remove' && this.created.get(node) === path) this.scratch.add(withoutNumbers(path));
+    if (step !== 'write') this.created.set(node, step === 'create' ? path : undefined);
+  }
+
+  /** Whether a node has removed this file right after creating it, as servers do to test a folder. */
+  isOfScratch(operation: string): boolean {
+    return this.scratch.has(parseFileOperation(operation)?.file ?? '');
+  }
+
   crashedAt(operation: string): void {
     const counts = this.counts[operation];
     if (counts) counts.crashes++;
+    // The next process may remove a file that this one meant to keep.
+    this.created.clear();
   }
 
   /** Waits until a node has made an operation with this name for the `entry`th time. */

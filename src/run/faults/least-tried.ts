@@ -7,11 +7,14 @@ import type { FileOperations, FileWait } from './file-operations.js';
 /** An operation is routine if the nodes have made it so many `times`, and this `share` as often as their most frequent one. */
 const ROUTINE = { times: 10, share: 0.25 } as const;
 
+/** The tries that an operation counts as having had. Those of a start would otherwise hide the catching up that follows. */
+const HANDICAP = { atStart: 1, scratch: 2 } as const;
+
 interface Wish {
   readonly isWanted: (operation: string) => boolean;
   /** Waits in the same situation can expect the same operations. */
   readonly situation: string;
-  /** After this time, any wanted operation will do. */
+  /** After this time, any wanted operation that recurs will do. */
   readonly patienceUs: Micros;
 }
 
@@ -44,8 +47,10 @@ export class LeastTried {
         operation,
         this.known.filter((each) => !absent.has(each) && isWanted(each)),
       );
+// Operations come in series. One that is ahead lets the rest of its series pass once.
+ if (lead > 0 && beforeUs === beganUs) return undefined;
       if (timeUs - beganUs < (patienceUs * lead) / (lead + 1)) return undefined;
-      this.tries.set(operation, this.triesOf(operation) + 1);
+      this.tries.set(operation, (this.tries.get(operation) ?? 0) + 1);
       // A schedule waits only from the one before, so that it needs no earlier load.
       return { entry: 1, sinceUs: beforeUs === beganUs ? beganUs : Math.floor((beforeUs + timeUs) / 2) };
     });
@@ -58,15 +63,21 @@ export class LeastTried {
   }
 
   private triesOf(operation: string): number {
-    return this.tries.get(operation) ?? 0;
+    const ofStart = operation.endsWith(AT_START) ? HANDICAP.atStart : 0;
+    return (this.tries.get(operation) ?? 0) + ofStart + (this.files.isOfScratch(operation) ? HANDICAP.scratch : 0);
   }
 
-  /** How many tries it is ahead. A routine operation counts one more, because it would always come before the rare ones. */
+  /**
+   * How many tries it is ahead. A routine operation counts one more, because it would always come before the rare ones.
+   * So does one that no node has survived yet, because unknown ones may follow.
+   */
   private leadOf(operation: string, expected: readonly string[]): number {
     const { counts } = this.files;
-    const most = Math.max(...Object.values(counts).map(({ seen }) => seen));
+    const most = Math.max(...Object.values(counts).map((each) => each.seen));
+const { seen = 0, crashes = 0 } = counts[operation] ?? {};
+ const hidesOthers = crashes > 0 && seen === crashes + 1;
     const isRoutine =
-      !operation.endsWith(AT_START) && (counts[operation]?.seen ?? 0) >= Math.max(ROUTINE.times, ROUTINE.share * most);
-    return this.triesOf(operation) - Math.min(...expected.map((each) => this.triesOf(each))) + Number(isRoutine);
+      !operation.endsWith(AT_START) && seen >= Math.max(ROUTINE.times, ROUTINE.share * most);
+    return this.triesOf(operation) - Math.min(...expected.map((each) => this.triesOf(each))) + Number(isRoutine || hidesOthers);
   }
 }

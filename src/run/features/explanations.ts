@@ -19,6 +19,7 @@ export function addExplanations({ plan, hooks, recorder, logs, facts, folder }: 
       unserving.observe(event);
       versions.observe(event);
     },
+    onDiskError: circumstances.onDiskError,
     onDiskLoss: circumstances.onDiskLoss,
     afterRemoval: () => Object.assign(facts, versions.facts(plan.system.name, folder ? logs.values() : [])),
     explain: (checks) => unserving.addTo(circumstances.addTo(likelyCause.addTo(checks)), timeline.withoutCopied(logs)),

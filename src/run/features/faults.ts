@@ -134,11 +134,15 @@ function playEpisodes(
     recoveryMs: plan.options.recoveryMs,
     play: (nemeses, untilUs) => Promise.all(play(nemeses, untilUs)),
     isInOrder: (sinceUs) => !hasLeader || poller.hasLeaderSince(sinceUs),
-    untilCaughtUp: () => untilCaughtUp(testbed),
+    untilCaughtUp: () =>
+      injector.hasLostNode && testbed.restarts
+        ? testbed.restarts.untilDone().then(() => untilCaughtUp(testbed))
+        : untilCaughtUp(testbed),
     addOperation: () => faultLoad?.add(1),
     onReady: onBoundary,
     mayGoOn: () => {
       onBoundary();
+      testbed.restarts?.onEpisodeEnd();
       environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults));
       if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
       if (plan.options.awaitsCatchUp && run.liveness.catchUp?.underLoad?.anomalies.length) return false;

@@ -16,8 +16,10 @@ import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { asAt } from '../../core/ports/functions.js';
+import { isPlace, placeAt } from '../../core/ports/places.js';
 import { Standstills } from '../../results/story/standstill.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
+import { MOST_PLACES } from '../../results/verdict/triggers.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 import { DiskDamage, type Scene } from './disk-damage.js';
 import { LastReports } from './last-reports.js';
@@ -84,6 +86,10 @@ export class Circumstances {
     this.disks.add({ timeUs, node, lost: losses });
   };
 
+  readonly onDiskError = (timeUs: Micros, node: NodeId, path: string): void => {
+    this.disks.failedCalls.push({ timeUs, node, path });
+  };
+
   addTo(checks: readonly CheckResult[]): CheckResult[] {
     return checks.map((check) => ({
       ...check,
@@ -101,13 +107,16 @@ export class Circumstances {
       undefined;
     const reports = anomaly.circumstances?.reports ?? this.whatWasReported(anomaly);
     if (answers === undefined && faults === undefined && reports === undefined) return anomaly;
-    const triggers = this.triggersOf(this.beforeLaterFaults(anomaly, checker), hasOwnPlaces(checker));
+    const near = this.faultsNear(this.beforeLaterFaults(anomaly, checker), hasOwnPlaces(checker));
+    const triggers = [...new Set(near.flatMap((span) => triggersIn(span.fault, this.stopping.has(span))))];
+    const places = this.placesOf(near, scene);
     const sentences = {
       ...(answers && { answers }),
       ...(reports && { reports }),
       ...(faults && { faults }),
       ...(losses && { losses }),
       ...(staleFiles.length > 0 && { staleFiles }),
+      ...(places.length > 0 && { places }),
     };
     return { ...anomaly, circumstances: { ...sentences, ...(triggers.length > 0 && { triggers }) } };
   }
@@ -119,7 +128,7 @@ export class Circumstances {
   }
 
   /** The faults during the anomaly and just before it. If it came in a calm time, those before the calm. */
-  private triggersOf({ nodes = [], fromUs, toUs = fromUs }: Anomaly, isCrash: boolean): Trigger[] {
+  private faultsNear({ nodes = [], fromUs, toUs = fromUs }: Anomaly, isCrash: boolean): FaultSpan[] {
     if (fromUs === undefined || toUs === undefined) return [];
     // A node that crashes again and again is restarted each time, but that is not why it crashes.
     const begun = this.timeline.faults({ toUs }).filter(({ inject }) => !(isCrash && inject.nemesis === AFTER_CRASH));
@@ -127,10 +136,17 @@ export class Circumstances {
     const isHit = ({ fault, toUs: endUs }: FaultSpan) =>
       endUs >= fromUs && 'nodes' in fault && fault.nodes.some((node) => nodes.includes(node));
     const changedUs = (span: FaultSpan) => (span.toUs <= toUs ? span.toUs : span.fromUs);
-    const near = begun
+    return begun
       .filter((span) => span.toUs >= Math.min(fromUs, calmUs) - JUST_BEFORE_US)
       .sort((left, right) => Number(isHit(right)) - Number(isHit(left)) || changedUs(right) - changedUs(left));
-    return [...new Set(near.flatMap((span) => triggersIn(span.fault, this.stopping.has(span))))];
+  }
+
+  private placesOf(near: readonly FaultSpan[], scene: Scene): string[] {
+    const own = near.flatMap((span) => {
+      const { at } = span.inject;
+      return [...(at ? [placeAt(at.function)] : []), ...this.disks.placesOf(span, scene)];
+    });
+    return [...new Set([...this.disks.stalePlaces(scene), ...own])].filter(isPlace).slice(0, MOST_PLACES);
   }
 
   private answered({ process, timeUs }: CompletionEvent, node: NodeId | undefined): void {

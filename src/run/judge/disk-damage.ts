@@ -1,10 +1,11 @@
 import { beganUsOf } from '../../core/history/events.js';
 import { kindOfStep } from '../../core/history/signs.js';
-import type { Timeline } from '../../core/history/timeline.js';
+import type { FaultSpan, Timeline } from '../../core/history/timeline.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
+import { type Harm, placeOfHarm } from '../../core/ports/places.js';
 import { isSuspect, LossWords } from '../../results/words/describe-disk-loss.js';
 
 interface PowerFailure {
@@ -31,6 +32,7 @@ export interface Scene {
 /** What the nodes' disks had lost before an anomaly, by power failures and by wipes. */
 export class DiskDamage {
   private readonly failures: PowerFailure[] = [];
+  readonly failedCalls: { readonly timeUs: Micros; readonly node: NodeId; readonly path: string }[] = [];
 
   /** @param returnsEmpty whether each removed node rejoins with an empty disk */
   constructor(
@@ -79,6 +81,30 @@ export class DiskDamage {
     return [...new Set(losses.filter(leftStaleFile).map(({ path }) => kindOfStep('', path).trim()))];
   }
 
+  /** The places of the undone renames that a node at the scene has noticed. They may show long afterwards. */
+  stalePlaces(scene: Scene): string[] {
+    const losses = this.failuresBefore(scene).flatMap(({ node, lost }) => (isAt(scene, node) ? lost : []));
+    return losses
+      .filter(leftStaleFile)
+      .map(({ path }) => placeOfHarm('undone:rename', path))
+      .reverse();
+  }
+
+  /** The places at the scene where this fault has made a call fail, or has lost what a program may have missed. */
+  placesOf({ fault, fromUs, toUs }: FaultSpan, scene: Scene): string[] {
+    const isOwn = ({ timeUs, node }: Omit<PowerFailure, 'lost'>): boolean =>
+      fromUs <= timeUs && timeUs <= Math.min(toUs, scene.timeUs) && isAt(scene, node);
+    if (fault.kind === 'disk-error')
+      return this.failedCalls.filter(isOwn).map(({ path }) => placeOfHarm('failed', path));
+    const losses =
+      fault.kind === 'power'
+        ? this.failuresBefore(scene)
+            .filter(isOwn)
+            .flatMap(({ lost }) => lost)
+        : [];
+    return losses.filter(isSuspect).map((loss) => placeOfHarm(harmOf(loss), loss.path));
+  }
+
   /** Without those whose damage a wipe has removed. */
   private failuresBefore(scene: Scene): PowerFailure[] {
     const wipes = this.wipesBefore(scene);
@@ -95,6 +121,11 @@ export class DiskDamage {
       return { removedUs: fromUs, nodes: fault.nodes, wipedUs: heal?.probe.confirmed ? beganUsOf(heal) : undefined };
     });
   }
+}
+
+function harmOf(loss: DiskLoss): Harm {
+  const step = loss.kind === 'metadata' && loss.step;
+  return step === 'create' || step === 'rename' || step === 'remove' ? `undone:${step}` : 'lost';
 }
 
 function isAt({ nodes }: Scene, node: NodeId): boolean {

@@ -21,6 +21,7 @@ export function replayCommand(options: RunOptions): string {
     ...(options.mostFaulty === undefined ? [] : [['most-faulty', String(options.mostFaulty)] satisfies Flag]),
     ...(options.holdsThreads ? [['holds-threads'] satisfies Flag] : []),
     ...(tried.length > 0 ? [['tried-files', tried.join()] satisfies Flag] : []),
+    ...(options.avoids ?? []).map((place): Flag => ['avoid', place]),
     ['concurrency', String(options.concurrency)],
     ...(options.nodeClients ? [['node-clients', String(options.nodeClients)] satisfies Flag] : []),
     ['rate', String(options.rate)],

@@ -40,6 +40,11 @@ function store(key, value) {
   if (++writes % WRITES === 0) compact(false);
 }
 
+if (bug === 'second-try' && fs.existsSync(`${FOLDER}/pid`)) {
+fs.unlinkSync(`${FOLDER}/pid`);
+throw new Error('stale pid file');
+}
+if (bug === 'second-try') fs.writeFileSync(`${FOLDER}/pid`, '1');
 compact(bug === 'bad-recovery');
 createServer((request, response) => {
   const [, f, key, value] = request.url.split('/');

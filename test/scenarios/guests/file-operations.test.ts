@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { CRASH_POINTS } from '../../../src/campaign/drawing/schedules/crash-points.js';
 import { drawNemesis } from '../../../src/campaign/drawing/schedules/notation.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
+import { culpritOf, triggersOf, triggersOfKnown } from '../../../src/campaign/strategies/hunt/causes.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -11,6 +12,8 @@ import { isFileOperation, withoutNumbers } from '../../../src/core/ports/file-op
 import { neverTried, sumOfFileOperations, triedFilesOf } from '../../../src/results/store/file-operations.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { countTriggers } from '../../../src/results/verdict/triggers.js';
+import { describeLimits } from '../../../src/results/words/describe-limits.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';
@@ -31,7 +34,7 @@ function serverWith(bug: string): System {
   }) as System;
 }
 
-const servers = ['correct', 'bad-recovery', 'unsynced-rename', 'unsynced-log', 'never-compacts'].map(
+const servers = ['correct', 'bad-recovery', 'unsynced-rename', 'unsynced-log', 'never-compacts', 'second-try'].map(
   (bug) => [bug, serverWith(bug)] as const,
 );
 const catalogue = { ...all, systems: new Map([...all.systems, ...servers]) };
@@ -129,4 +132,65 @@ it('a crash at a named operation of the recovery shows a bug there, and its stor
   const failure = firstFailureOf(record) ?? expect.unreachable();
   const { story } = await performTrial(recorder.scheduled(record.options, failure), environment);
   expect(story?.join('\n')).toContain('n1 is killed, right after it truncates `log` during its start');
+});
+
+it.each([
+  ['unsynced-rename', 'power:damage=unsynced', 'undone:rename:/assay/data/snapshot'],
+  ['unsynced-log', 'power:damage=unsynced', 'lost:/assay/data/log'],
+])('the bug %s under %s has the place %s, and a run that avoids it keeps its faults', async (bug, nemesis, place) => {
+  const { checks } = await play(bug, `${nemesis},cue=ack,${QUICK}`);
+  expect(countTriggers(checks.flatMap(({ anomalies }) => anomalies)).places?.[0]).toBe(place);
+  const avoiding = await play(bug, `${nemesis},cue=ack,${QUICK}`, { avoids: [place] });
+  expect(firstFailureOf(avoiding)).toBeUndefined();
+  expect(avoiding.counts.faults.power?.confirmed).toBeGreaterThan(1);
+  expect(firstFailureOf(await play(bug, `${nemesis},cue=ack,${QUICK}`, { avoids: [`${place}.other`] }))).toBeDefined();
+});
+
+it('no crash and no I/O error is aimed at an avoided place', async () => {
+  const avoids = ['at:sync:log', 'failed:log'];
+  const { fileOperations } = await play('correct', `kill:at=any-file,${QUICK}`, { avoids });
+  expect(triedFilesOf(fileOperations)).toMatchObject({ 'sync:/assay/data/log': 0, 'create:/assay/data/#.tmp': 1 });
+  const hits: string[] = [];
+  await performTrial(optionsOf('correct', 'disk:kind=sync-error,rounds=1,interval=1ms', { avoids }), {
+    ...environment,
+    onEvent: (event) => event.kind === 'fault' && hits.push(...(event.probe.hits ?? []).map(({ text }) => text)),
+  });
+  expect(hits[0]).toMatch(/EIO from a sync of \S+\.tmp/);
+});
+
+it('a hunt avoids the place of a failure, and its kind of fault only if that does not help', () => {
+  const place = 'undone:rename:/db';
+  const seen = (places: string[], avoids: string[] = []) =>
+    culpritOf(1, 'stale-read', optionsOf('correct', 'power:episode=1', { avoids }), {
+      times: 2,
+      triggers: [{ name: 'power', near: 2, closest: 2 }],
+      places,
+    });
+  const cases = [
+    [seen([place]), seen(['lost:/log', place]), seen([place])],
+    [seen([]), seen([])],
+    [seen([place]), seen(['lost:/a'], [place]), seen(['lost:/b'], [place])],
+  ];
+  const entry = { rule: 'stale-read', checker: 'linearizable', reason: 'reported', with: ['power' as const] };
+  expect(cases.map(triggersOf)).toEqual([[place], ['power'], ['power']]);
+  expect(cases.map((alike) => triggersOfKnown(entry, alike, true))).toEqual([[place], ['power'], ['power']]);
+});
+
+inTurn(it)('a run plays all its episodes although a node crashes in each restart', async () => {
+  const kills = Array.from({ length: 7 }, (_, place) => `kill:episode=${place + 1},${QUICK}`);
+  const record = await play('second-try', kills.join(), { restartsCrashed: true, rate: 5 });
+  expect(firstFailureOf(record)?.checker).toBe('crashes');
+  expect(record.episodeStartsUs).toHaveLength(7);
+});
+
+it('a verdict advises smaller limits only if no log was rotated, or no snapshot seen', async () => {
+  const { fileOperations } = await play('correct', 'none');
+  expect(describeLimits({ fileOperations })).toBeUndefined();
+  expect(describeLimits(await play('never-compacts', `kill:${QUICK}`))).toMatch(
+    /no log rotation .* no snapshot .* smaller limits/,
+  );
+  const functions = [{ name: 'raft.(*Raft).installSnapshot', package: 'raft', reach: 'never' as const }];
+  expect(describeLimits({ fileOperations, functions: { functions, limits: [], durationUs: 0, lacks: [] } })).toMatch(
+    /saw no snapshot installation/,
+  );
 });

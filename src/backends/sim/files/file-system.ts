@@ -4,6 +4,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
 import { type AimedLoss, type DiskLoss, lossOfFile, WRITEBACK_US } from '../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
+import type { AvoidedPlaces } from '../../../core/ports/places.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
@@ -95,6 +96,17 @@ export class FileSystem {
   syncAll(nowUs: Micros): void {
     this.names.keep(this.names.length, nowUs);
     for (const [, file] of this.files()) file.sync(this.lastNumber);
+  }
+
+  /** Makes the syncs with which the program would have been safe from the avoided harm. */
+  protect(avoided: AvoidedPlaces): void {
+    const { names, lastNumber } = this;
+    names.syncCalls((step, path) => avoided.spares(`undone:${step}`, path));
+    for (const [path, file] of this.files()) {
+      if (!avoided.spares('lost', path)) continue;
+      names.commit(file.syncScope(lastNumber, {}, false));
+      names.commitNamesOf(file, lastNumber);
+    }
   }
 
   /** Whether a power failure could lose a write now. */

@@ -104,6 +104,14 @@ export class UnsyncedNames {
     this.changes = this.changes.filter((change) => !due.has(change));
   }
 
+  /** Makes these calls durable, as if each had been followed by a sync of its folder. */
+  syncCalls(isChosen: (step: NameStep, path: string) => boolean): void {
+    for (const { number, namings } of this.changes.filter(({ call }) => call && isChosen(call.step, call.path))) {
+      this.commit(number);
+      for (const { folder } of namings) this.sync(folder, number);
+    }
+  }
+
   /** How many changes to keep, and at least `least`, so that the latest ones that are like the aimed ones are lost. */
   countBefore(aimed: readonly AimedLoss[], least: number): number {
     return countBefore(

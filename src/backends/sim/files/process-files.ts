@@ -244,7 +244,7 @@ export class Opened implements OpenFile {
       this.context.time.defer(() => outlet.onWrite(copy, offset));
       return bytes.length;
     }
-    const failing = this.context.disk.failingCall?.count('write');
+    const failing = this.countCall('write');
     if (failing) throw this.fail(failing);
     const length = this.roomUpTo(current, offset, offset + bytes.length) - offset;
     // A short write tells of a full disk too.
@@ -322,7 +322,7 @@ export class Opened implements OpenFile {
     const { time, disk } = this.context;
     if (this.outlet?.offDisk) return;
     time.spend(disk.drawSyncUs() - (time.aheadUs > SLOW_AHEAD_US ? disk.faults.slowUs : 0));
-    const failing = disk.failingCall?.count('sync');
+    const failing = this.countCall('sync');
     time.defer(this.commit(scope, failing));
     if (failing) throw this.fail(failing);
   }
@@ -338,7 +338,7 @@ export class Opened implements OpenFile {
   syncInBackground(done: (error?: SystemError) => void, scope: SyncScope = {}, mayFail = true): void {
     const { time, disk } = this.context;
     if (this.outlet?.offDisk) return void time.after(OUTLET_US, () => done());
-    const failing = mayFail ? disk.failingCall?.count('sync') : undefined;
+    const failing = mayFail ? this.countCall('sync') : undefined;
     const commit = this.commit(scope, failing);
     time.after(disk.drawSyncUs(), () => {
       commit();
@@ -346,10 +346,19 @@ export class Opened implements OpenFile {
     });
   }
 
+  /** Defined if this is the call that fails. */
+  private countCall(call: 'write' | 'sync'): FailingCall | undefined {
+    const { failingCall, avoided } = this.context.disk;
+    return failingCall?.awaits(call) && !avoided.spares('failed', this.locate() ?? this.path)
+      ? failingCall.count(call)
+      : undefined;
+  }
+
   private fail(failing: FailingCall): SystemError {
     const { time, disk } = this.context;
     time.defer(() => {
       failing.hit = { timeUs: disk.nowUs, path: this.locate() ?? this.path };
+      disk.onFailedCall?.(failing.hit.path);
     });
     return new SystemError(failing.fault.error);
   }

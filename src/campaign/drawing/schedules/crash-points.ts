@@ -16,5 +16,7 @@ export const CRASH_POINTS: readonly DirectedSchedule[] = [kill, power].flatMap((
     [KILLED, atReturn, atReturn],
     // While a node recovers from a crash in the middle of its work.
     [crash({ target: 'one', after: 'calm', at: ANY_FILE }, AT_ONCE), inRecovery, inRecovery],
+    // The same for a server that only appends under load.
+    [crash({ target: 'one', after: 'calm' }, AT_ONCE), inRecovery, inRecovery],
   ];
 });

@@ -1,6 +1,9 @@
 import { groupBy } from '../../../core/kernel/maps.js';
 import { kindsWith } from '../../../core/ports/fault-kinds.js';
+import { isPlace } from '../../../core/ports/places.js';
+import type { KnownFailure } from '../../../results/store/known-failures.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import type { TriggerCounts } from '../../../results/store/sightings.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { sumOfCounts, triggerOf, USUALLY } from '../../../results/verdict/triggers.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
@@ -57,21 +60,62 @@ export function hasCause(run: RunOptions, causes: readonly (readonly string[])[]
   return causes.some((cause) => cause.every((trait) => traits.has(trait)));
 }
 
-/** The triggers of the failures that have recurred in episodes. */
-export function triggersOf(culprits: readonly Culprit[]): string[] {
-  return [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
-    const runs = alike.flatMap(({ counts }) => counts ?? []);
-    const sum = sumOfCounts(runs);
-    return (runs.length > 1 && sum.times >= CULPRITS.least && triggerOf(sum, USUALLY)) || [];
-  });
+/** @param counts undefined if the failure has no trigger of its own. Only a run with episodes keeps them. */
+export function culpritOf(
+  run: number,
+  failure: string,
+  options: RunOptions,
+  counts: TriggerCounts | undefined,
+): Culprit {
+  const { avoids } = options;
+  const own = counts && episodesIn(options) > 0 && { counts: sumOfCounts([counts]) };
+  return { run, failure, traits: traitsOfRun(options), ...own, ...(avoids && { avoids }) };
 }
 
-/** The run without the nemeses that may inject this trigger. Undefined if it has none. */
+/** What to avoid of the failures in episodes: their places, or the kind of fault if a failure recurs that no place explains. */
+export function triggersOf(culprits: readonly Culprit[]): string[] {
+  const all = [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
+    const runs = unexplained(alike).flatMap(({ counts }) => counts ?? []);
+    const sum = sumOfCounts(runs);
+    return (runs.length > 1 && sum.times >= CULPRITS.least && triggerOf(sum, USUALLY)) || placesOf(alike);
+  });
+  return [...new Set(all)];
+}
+
+/**
+ * The same for a known failure, whose entry may name its kind of fault. Only runs with episodes tell a place.
+ *
+ * @param alike the runs that had it
+ */
+export function triggersOfKnown(entry: KnownFailure, alike: readonly Culprit[], hasEpisodes: boolean): string[] {
+  if (entry.after) return [];
+  const kind = entry.with?.[0];
+  return kind && (!hasEpisodes || unexplained(alike).length > 0) ? [kind] : placesOf(alike);
+}
+
+/** One place for each run of a failure: of its own, the one that most of them share. */
+function placesOf(alike: readonly Culprit[]): string[] {
+  const runs = alike.map(({ counts }) => counts?.places ?? []);
+  const best = runs.flatMap((own) =>
+    own.toSorted((left, right) => shareWith(right, runs) - shareWith(left, runs)).slice(0, 1),
+  );
+  return [...new Set(best)];
+}
+
+/** The runs in which a failure had no place, or came although one of its places was avoided. */
+function unexplained(alike: readonly Culprit[]): Culprit[] {
+  const places = alike.flatMap(({ counts }) => counts?.places ?? []);
+  return alike.filter(({ counts, avoids }) => !counts?.places || avoids?.some((place) => places.includes(place)));
+}
+
+/** The run that avoids this place, or is without the nemeses that may inject this kind of fault. Undefined if nothing changes. */
 export async function withoutTrigger(
   run: RunOptions,
   trigger: string,
   possible: PossibleRuns,
 ): Promise<RunOptions | undefined> {
+  const { avoids = [] } = run;
+  if (isPlace(trigger)) return avoids.includes(trigger) ? undefined : { ...run, avoids: [...avoids, trigger] };
   const { without = [] } = possible.target.quarry;
   const rest = await possible.tolerable(run, [
     ...without,

@@ -16,6 +16,7 @@ import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../..
 import { describeBugChanges } from '../../words/describe-bugs.js';
 import { describeCampaignCaveats } from '../../words/describe-caveats.js';
 import { describeHunted } from '../../words/describe-hunted.js';
+import { describeLimits } from '../../words/describe-limits.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { describeBackends } from '../../words/describe-tested.js';
 import { splitHeadline } from '../../words/headline.js';
@@ -38,7 +39,9 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
   const { startedAt, shard, usersPlugins, calibration, bugs } = campaign;
   const verdict = decisiveVerdict(campaign);
   const { noun } = kindOf(campaign);
-  const readings = [describeReadings(campaign), describeNeverTaken(campaign)].filter(Boolean).join(' ');
+  const readings = [describeReadings(campaign), describeNeverTaken(campaign), describeLimits(campaign)]
+    .filter(Boolean)
+    .join(' ');
   const setting = [
     ...(isCertification(campaign) ? [`profile ${campaign.profile}`] : []),
     `seed ${campaign.seed}`,

@@ -3,6 +3,7 @@ import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { Functions } from '../../../../src/core/ports/functions.js';
+import { AvoidedPlaces } from '../../../../src/core/ports/places.js';
 import { Aim } from '../../../../src/run/faults/aim.js';
 import { FileOperations } from '../../../../src/run/faults/file-operations.js';
 import type { PlannedNemesis } from '../../../../src/run/plan/plan-nemesis.js';
@@ -15,6 +16,7 @@ it('about half of the waits for a rare place are for those that have run, howeve
     next: async (wanted) => void awaited.push(wanted.functions),
   };
   const aim = new Aim({
+    avoided: new AvoidedPlaces(),
     files: new FileOperations(),
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],

@@ -37,7 +37,7 @@ describe('replayCommand', () => {
     const optional = {
       heal: 'majority-first',
       audits: true,
-      restartsCrashed: true,
+      restartsCrashed: true, triedFiles: { 'sync:/log': 1 }, avoids: ['lost:/log'],
       mostFaulty: 0,
       nodeClients: 2,
       startTimeoutMs: 1000,

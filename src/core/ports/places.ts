@@ -1,0 +1,68 @@
+// A place says where a fault did its harm. A run can avoid it, and keep that kind of fault everywhere else.
+import {
+  describeFileOperation,
+  namesFile,
+  namesOperation,
+  parseFileOperation,
+  withoutNumbers,
+} from './file-operations.js';
+import { functionsNamed } from './function-names.js';
+import { shortName } from './functions.js';
+
+/** What may happen to a file, with the words for it. A power failure does all but the last. */
+const HARMS = {
+  'undone:create': 'undone creations of',
+  'undone:rename': 'undone renames to',
+  'undone:remove': 'undone removals of',
+  lost: 'lost writes to',
+  failed: 'I/O errors of',
+} as const;
+
+export type Harm = keyof typeof HARMS;
+
+export const PLACE = new RegExp(`^(at|${Object.keys(HARMS).join('|')}):(.+)$`);
+
+export const PLACE_FORMS = 'at:FUNCTION, at:rename:FILE, undone:rename:FILE, lost:FILE or failed:FILE';
+
+export function isPlace(trigger: string): boolean {
+  return PLACE.test(trigger);
+}
+
+/** @param location a function or a file operation */
+export function placeAt(location: string): string {
+  return `at:${location}`;
+}
+
+export function placeOfHarm(harm: Harm, path: string): string {
+  return `${harm}:${withoutNumbers(path)}`;
+}
+
+/** "undone renames to /assay/data/db". Any other trigger stays as it is. */
+export function describePlace(trigger: string): string {
+  const [, kind, where = ''] = PLACE.exec(trigger) ?? [];
+  if (kind !== 'at') return kind ? `${HARMS[kind as Harm]} ${where}` : trigger;
+  const operation = parseFileOperation(where);
+  return operation ? `faults as a node ${describeFileOperation(operation)}` : `faults in \`${shortName(where)}\``;
+}
+
+/** The places of a run's option `avoids`. */
+export class AvoidedPlaces {
+  constructor(private readonly places: readonly string[] = []) {}
+
+  spares(harm: Harm, path: string): boolean {
+    return this.of(harm).some((given) => namesFile(given, withoutNumbers(path)));
+  }
+
+  hasOperation(operation: string): boolean {
+    return this.of('at').some((given) => namesOperation(given, operation));
+  }
+
+  otherFunctions(all: string[]): string[] {
+    const avoided = this.of('at').flatMap((given) => (parseFileOperation(given) ? [] : functionsNamed(given, all)));
+    return avoided.length > 0 ? all.filter((name) => !avoided.includes(name)) : all;
+  }
+
+  private of(kind: Harm | 'at'): string[] {
+    return this.places.flatMap((place) => (place.startsWith(`${kind}:`) ? place.slice(kind.length + 1) : []));
+  }
+}

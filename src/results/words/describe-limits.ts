@@ -1,0 +1,41 @@
+import { type FileOperation, parseFileOperation } from '../../core/ports/file-operations.js';
+import { withoutParameters, wordsOf } from '../../core/ports/function-names.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+
+const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
+const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
+const INSTALLS = /\b(install|handle) (full )?snapshot\b/;
+
+/**
+ * Says that the runs were too short for the nodes' limits on logs and snapshots. Only the names of files and functions tell
+ * that, so each sentence gives its evidence. Undefined if nothing suggests it.
+ */
+export function describeLimits({
+  fileOperations = {},
+  functions,
+  proof,
+}: Pick<CampaignRecord, 'fileOperations' | 'functions' | 'proof'>): string | undefined {
+  const all = Object.keys(fileOperations).flatMap((name) => parseFileOperation(name) ?? []);
+  if (proof || all.length === 0) return undefined;
+  const changes = all.filter(({ step, isAtStart }) => step !== 'sync' && !isAtStart);
+  const hasLog = changes.length === 0 || namesAny(all, OF_LOG);
+  const installers = functions?.functions.filter(({ name }) => INSTALLS.test(wordsOf(withoutParameters(name)))) ?? [];
+  const gaps = [
+    hasLog &&
+      !namesAny(changes, OF_LOG) &&
+      'no log rotation (no running node created, replaced or shortened a file that is named like a log)',
+    installers.length > 0
+      ? installers.every(({ reach }) => reach === 'never') &&
+        'no snapshot installation (no function with such a name ran)'
+      : hasLog &&
+        !namesAny(changes, OF_SNAPSHOT) &&
+        'no snapshot (no running node created a file that is named like one)',
+  ].filter(Boolean);
+  if (gaps.length === 0) return undefined;
+  return `The simulator saw ${gaps.join(', and ')}. To test that code, give the nodes smaller limits, such as the size of a log file or the entries kept after a snapshot.`;
+}
+
+/** Looks at each file and its own folder. */
+function namesAny(operations: readonly FileOperation[], pattern: RegExp): boolean {
+  return operations.some(({ file }) => pattern.test(wordsOf(file.split('/').slice(-2).join(' '))));
+}
