@@ -17,7 +17,7 @@ import { omissionsOf } from './plan/omissions.js';
 import type { RunPlan } from './plan/plan-run.js';
 import { plannedKinds } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
-import { keepsOlderDisk, keepsOlderLinux, keepsOldPace, predatesSdkTools } from './record/corrections.js';
+import { keepsOlderLinux, keepsOldPace, predatesRevision16, predatesSdkTools } from './record/corrections.js';
 import type { RunContext } from './run-context.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
@@ -114,7 +114,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands, avoi
     replacesSdkLibrary: !predatesSdkTools(options),
     skipsIdleWakeups: !keepsOldPace(options),
     isOlderLinux: keepsOlderLinux(options),
-    isOlderDisk: keepsOlderDisk(options),
+    isOlderDisk: predatesRevision16(options),
     isThrifty: options.thrifty === true,
     tellsMembers: options.tellsMembers === true,
     hasFreeLogs: options.freeLogs === true,

@@ -47,8 +47,8 @@ export class LeastTried {
         operation,
         this.known.filter((each) => !absent.has(each) && isWanted(each)),
       );
-// Operations come in series. One that is ahead lets the rest of its series pass once.
- if (lead > 0 && beforeUs === beganUs) return undefined;
+      // Operations come in series. One that is ahead lets the rest of its series pass once.
+      if (lead > 0 && beforeUs === beganUs) return undefined;
       if (timeUs - beganUs < (patienceUs * lead) / (lead + 1)) return undefined;
       this.tries.set(operation, (this.tries.get(operation) ?? 0) + 1);
       // A schedule waits only from the one before, so that it needs no earlier load.
@@ -69,15 +69,22 @@ export class LeastTried {
 
   /**
    * How many tries it is ahead. A routine operation counts one more, because it would always come before the rare ones.
-   * So does one that no node has survived yet, because unknown ones may follow.
+   * So does a tried one while there is one that no node has survived, because unknown ones may follow that.
    */
   private leadOf(operation: string, expected: readonly string[]): number {
     const { counts } = this.files;
     const most = Math.max(...Object.values(counts).map((each) => each.seen));
-const { seen = 0, crashes = 0 } = counts[operation] ?? {};
- const hidesOthers = crashes > 0 && seen === crashes + 1;
-    const isRoutine =
-      !operation.endsWith(AT_START) && seen >= Math.max(ROUTINE.times, ROUTINE.share * most);
-    return this.triesOf(operation) - Math.min(...expected.map((each) => this.triesOf(each))) + Number(isRoutine || hidesOthers);
+    const seen = counts[operation]?.seen ?? 0;
+    const wasNeverSurvived = (name: string): boolean => {
+      const own = counts[name];
+      return own !== undefined && own.crashes > 0 && own.seen - Number(name === operation) === own.crashes;
+    };
+    const hidesOthers = Boolean(this.tries.get(operation)) && expected.some(wasNeverSurvived);
+    const isRoutine = !operation.endsWith(AT_START) && seen >= Math.max(ROUTINE.times, ROUTINE.share * most);
+    return (
+      this.triesOf(operation) -
+      Math.min(...expected.map((each) => this.triesOf(each))) +
+      Number(isRoutine || hidesOthers)
+    );
   }
 }

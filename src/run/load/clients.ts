@@ -9,7 +9,7 @@ import { processesOf } from '../../results/store/run-record.js';
 import type { InjectorContext } from '../faults/fault-injector.js';
 import { listedOperations } from '../faults/play-schedule.js';
 import type { RunPlan } from '../plan/plan-run.js';
-import { keepsOlderDisk } from '../record/corrections.js';
+import { predatesRevision16 } from '../record/corrections.js';
 import type { RunContext } from '../run-context.js';
 import { asDrawn } from './aimed.js';
 import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
@@ -167,7 +167,7 @@ export class Clients {
     const { plan, hooks } = this.run;
     const { address, clock, requests, nodes, identities } = this.cluster;
     const random = this.run.random.fork('clients').fork(String(process));
-    const isOfOlderSchedule = keepsOlderDisk(plan.options) || undefined;
+    const isOfOlderSchedule = predatesRevision16(plan.options) || undefined;
     const usual = withoutUndefined({
       nodes,
       requests,

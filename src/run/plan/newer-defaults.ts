@@ -3,7 +3,7 @@ import type { Origin } from '../../core/contracts/program-options.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { breaksEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { keepsOlderDisk } from '../record/corrections.js';
+import { predatesRevision16 } from '../record/corrections.js';
 
 /** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
 export const FRESH_DEFAULTS = [
@@ -59,7 +59,7 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
 /** The system's options with a former value came in the same revision as the newer disk. */
 export function originOfOptions(run: RunOptions): Origin {
   if (!run.schedule) return 'new';
-  return keepsOlderDisk(run) ? 'older-schedule' : 'stored';
+  return predatesRevision16(run) ? 'older-schedule' : 'stored';
 }
 
 /** A user's nemesis may have an option `load` of its own. */

@@ -21,8 +21,8 @@ const SDK_TOOLS = 12;
 /** The first revision in which Linux has /dev/sysgenid, hole punching, zeroed ranges and `RENAME_EXCHANGE`. */
 const NEWER_LINUX = 15;
 
-/** The first revision in which a disk journals sizes, writes old pages back, and fills up as ext4 does. */
-const EXT4 = 16;
+/** It brought a disk that behaves as ext4 does, another start date, and changes to the built-in systems and their clients. */
+const REVISION_16 = 16;
 
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
 const CORRECTIONS: readonly Correction[] = [
@@ -255,22 +255,27 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ facts, options }) => /fallocate|renameat2/.test(`${facts.refused}`) && !keepsOlderLinux(options),
   },
   {
-    revision: EXT4,
+    revision: REVISION_16,
     what: 'what a power failure loses, and what a full disk refuses',
     affects: ({ facts, counts, options }) =>
       hadGuests(facts.programHash) &&
       ('power' in counts.faults || 'disk-full' in counts.faults) &&
-      !keepsOlderDisk(options),
+      !predatesRevision16(options),
   },
   {
-    revision: EXT4,
+    revision: REVISION_16,
     what: 'when mapped and preallocated files are written, and the date at which the clocks start',
-    affects: ({ facts, options }) => facts.systemCalls !== undefined && !keepsOlderDisk(options),
+    affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision16(options),
   },
   {
     revision: 16,
     what: "the status of NATS, and its client's handling of a refusal",
     affects: ({ options }) => options.system === 'nats',
+  },
+  {
+    revision: 17,
+    what: 'which episodes follow the crash of a node',
+    affects: ({ options }) => options.restartsCrashed === true && !options.schedule,
   },
 ];
 
@@ -298,9 +303,9 @@ export function keepsOlderLinux({ schedule }: Pick<RunOptions, 'schedule'>): boo
   return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEWER_LINUX;
 }
 
-/** The same for {@link EXT4}. */
-export function keepsOlderDisk({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
-  return schedule?.shows !== undefined && (schedule.revision ?? 1) < EXT4;
+/** The same for {@link REVISION_16}. */
+export function predatesRevision16({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
+  return schedule?.shows !== undefined && (schedule.revision ?? 1) < REVISION_16;
 }
 
 /** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
@@ -308,5 +313,5 @@ export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): numbe
   if (keepsOldPace(options)) return NEW_PACE - 1;
   if (predatesSdkTools(options)) return SDK_TOOLS - 1;
   if (keepsOlderLinux(options)) return NEWER_LINUX - 1;
-  return keepsOlderDisk(options) ? EXT4 - 1 : REVISION;
+  return predatesRevision16(options) ? REVISION_16 - 1 : REVISION;
 }

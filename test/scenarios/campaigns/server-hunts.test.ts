@@ -84,7 +84,8 @@ describe('a hunt of a server in the simulator', () => {
       (_, request) => {
         expect(episodesIn(request.options)).toBeGreaterThan(0);
         if (restarts(request)) numbers.push(request.number ?? 0);
-        return { calibration: PACE, ...(restarts(request) && { sightings }) };
+        const seen = request.known ? { known: [0], knownCounts: [counts] } : { sightings };
+        return { calibration: PACE, ...(restarts(request) && seen) };
       },
     );
     const { record } = await hunted(IMAGINARY, 1, { pool, ...more });

@@ -37,7 +37,9 @@ describe('replayCommand', () => {
     const optional = {
       heal: 'majority-first',
       audits: true,
-      restartsCrashed: true, triedFiles: { 'sync:/log': 1 }, avoids: ['lost:/log'],
+      restartsCrashed: true,
+      triedFiles: { 'sync:/log': 1 },
+      avoids: ['lost:/log'],
       mostFaulty: 0,
       nodeClients: 2,
       startTimeoutMs: 1000,
