@@ -48,8 +48,8 @@ import { caveatRows, describeShare, summarizeCaveats } from '../../results/words
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
-import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
+import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { withoutFetching } from '../../results/words/stored-command.js';
 import { advisesOffer } from '../../run/plan/offers.js';

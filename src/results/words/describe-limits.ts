@@ -4,7 +4,7 @@ import type { CampaignRecord } from '../store/campaign-record.js';
 
 const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
 const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
-const INSTALLS = /\b(install|handle) (full )?snapshot\b/;
+const INSTALLS = /\b(install|handle) (full )?snapshot$/;
 
 /**
  * Says that the runs were too short for the nodes' limits on logs and snapshots. Only the names of files and functions tell
@@ -19,14 +19,17 @@ export function describeLimits({
   if (proof || all.length === 0) return undefined;
   const changes = all.filter(({ step, isAtStart }) => step !== 'sync' && !isAtStart);
   const hasLog = changes.length === 0 || namesAny(all, OF_LOG);
-  const installers = functions?.functions.filter(({ name }) => INSTALLS.test(wordsOf(withoutParameters(name)))) ?? [];
+  const installers =
+    functions?.functions.filter(
+      ({ name, reach }) => reach !== 'unsure' && INSTALLS.test(wordsOf(withoutParameters(name))),
+    ) ?? [];
   const gaps = [
     hasLog &&
       !namesAny(changes, OF_LOG) &&
       'no log rotation (no running node created, replaced or shortened a file that is named like a log)',
     installers.length > 0
       ? installers.every(({ reach }) => reach === 'never') &&
-        'no snapshot installation (no function with such a name ran)'
+        'no snapshot installation (no function with such a name was seen to run)'
       : hasLog &&
         !namesAny(changes, OF_SNAPSHOT) &&
         'no snapshot (no running node created a file that is named like one)',

@@ -6,7 +6,7 @@ import type { HuntState } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { causeAmong } from '../../../results/verdict/sightings.js';
 import type { RunSummary } from '../../run-summary.js';
-import { CULPRITS, nemesesIn, traitsOfRun, triggersOf, withoutTrigger } from './causes.js';
+import { CULPRITS, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
 import type { Hunt } from './clusters/hunted-cluster.js';
 
 /** The share of the runs without a trigger that the hunt has inferred. It may be wrong, and other bugs may need that fault. */
@@ -38,7 +38,10 @@ export class Avoidance {
 
   /** Often leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
   async of(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
-    const known = (this.record.known?.failures ?? []).flatMap((entry) => (!entry.after && entry.with?.[0]) || []);
+    const known = (this.record.known?.failures ?? []).flatMap((entry, place) => {
+      const alike = this.culpritsFor(number).filter(({ failure }) => failure === `${KNOWN}${place + 1}`);
+      return triggersOfKnown(entry, alike, episodesIn(drawn) > 0);
+    });
     const shares = new Map([
       ...triggersOf(this.culpritsFor(number)).map((trigger) => [trigger, SUSPECTED] as const),
       ...known.map((trigger) => [trigger, Number(avoidsKnown(number))] as const),
@@ -92,9 +95,7 @@ export class Avoidance {
       const { culprits = [] } = this.hunt.state;
       const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
       if (alike.length >= CULPRITS.most) continue;
-      const own = episodesIn(options) > 0 ? allCounts[place] : undefined;
-      const counts = own && { counts: { times: own.times, triggers: own.triggers } };
-      this.hunt.state.culprits = [...culprits, { run: number, failure, traits: traitsOfRun(options), ...counts }];
+      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, options, allCounts[place])];
     }
   }
 }
