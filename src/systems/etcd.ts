@@ -145,7 +145,6 @@ export default defineSystem({
   },
   limits: {
     leastNodes: 1,
-    mostValueBytes: 300_000,
     varies: Object.keys({ ...FLAGS, ...VARIABLES }),
     unfit({ heartbeat, election }, run) {
       for (const [option, value] of Object.entries({ heartbeat, election })) {

@@ -135,6 +135,12 @@ describe("etcd's client", () => {
     expect(await clientWith(refused).client.invoke(WRITE)).toMatchObject({ type: 'fail', error: 'connection refused' });
   });
 
+  it('deletes a key', async () => {
+    const { client, asked } = clientWith(put);
+    expect(await client.invoke({ f: 'delete', key: 'k' })).toMatchObject({ type: 'ok' });
+    expect(asked[0]?.request).toMatchObject({ path: '/v3/kv/deleterange', body: { key: 'aw==' } });
+  });
+
   it('compares with a missing key if null is expected', async () => {
     const { client, asked } = clientWith({ kind: 'answered', status: 200, body: { succeeded: true } });
     expect(await client.invoke({ f: 'cas', key: 'k', value: [null, 1] })).toMatchObject({ type: 'ok' });
@@ -160,7 +166,7 @@ describe("etcd's client", () => {
   });
 
   it('reads the values that it wrote, in any script, and null if the key is missing', async () => {
-    const texts = ['žluťoučký 😀', '', '"'];
+    const texts = ['žluťoučký 😀', '', '"', 'v'.repeat(1_000_000)];
     for (const text of texts) {
       const { client, asked } = clientWith(put);
       await client.invoke({ f: 'write', key: 'k', value: text });
