@@ -7,7 +7,7 @@ import { untilTcpResumes } from './faults/tcp-waits.js';
 import { endsAtStandstill } from './features/early-end.js';
 import { addLoadFeatures, type Observers } from './features/features.js';
 import { Clients } from './load/clients.js';
-import { leanIntervalUs } from './load/status-poller.js';
+import { leanIntervals } from './load/status-poller.js';
 import type { RunPlan } from './plan/plan-run.js';
 import { untilQuiescent } from './rest/quiescence.js';
 import type { RunContext } from './run-context.js';
@@ -36,11 +36,11 @@ export class RunPhases implements Phases {
     cluster: Cluster,
     observers: Observers,
   ) {
-    const { lean, rate } = run.plan.options;
+    const { options } = run.plan;
     this.clients = new Clients(run, cluster);
     this.testbed = new Testbed(run, cluster, {
       clock: cluster.clock,
-      leanIntervalUs: lean ? leanIntervalUs(cluster.nodes.length, rate, run.liveness.limits.electionMs) : undefined,
+      leanIntervals: options.lean ? leanIntervals(cluster.nodes.length, options, run.liveness.limits.electionMs) : undefined,
       traitors: run.liveness.health.copied,
       onJoining: (node) => run.cues.joining(node),
       pauses: this.clients.pauses,

@@ -10,7 +10,7 @@ import { CrashRestarts } from './faults/crash-restarts.js';
 import { FaultInjector, type InjectorContext } from './faults/fault-injector.js';
 import { refusingDamage } from './faults/file-damage.js';
 import { SyncWatch } from './faults/sync-watch.js';
-import { StatusPoller } from './load/status-poller.js';
+import { type LeanIntervals, StatusPoller } from './load/status-poller.js';
 import { isLeaderless, type RunPlan, reportsLeader } from './plan/plan-run.js';
 import { isOfOtherProgram } from './record/setup.js';
 import type { RunContext } from './run-context.js';
@@ -30,7 +30,7 @@ export interface Phases {
 }
 
 interface TestbedOptions extends Pick<InjectorContext, 'clock' | 'traitors' | 'onJoining' | 'pauses'> {
-  readonly leanIntervalUs?: Micros | undefined;
+  readonly leanIntervals?: LeanIntervals | undefined;
   readonly wrapFaults?: (faults: Faults) => Faults;
 }
 
@@ -50,12 +50,12 @@ export class Testbed {
     options: TestbedOptions,
   ) {
     const { plan, hooks, recorder } = run;
-    const { clock, leanIntervalUs, wrapFaults = (faults) => faults } = options;
+    const { clock, leanIntervals, wrapFaults = (faults) => faults } = options;
     this.clock = clock;
     this.syncs = new SyncWatch(clock);
     this.poller = new StatusPoller({
       clock,
-      leanIntervalUs,
+      leanIntervals,
       nodes: cluster.nodes,
       traitors: run.liveness.health.copied,
       status: (node) => cluster.status(node),

@@ -213,6 +213,12 @@ export const runOptionsSchema = z.object({
    */
   watchesElections: z.boolean().optional(),
   /**
+   * Whether a lean run of guests leaves out requests that tell little: operations early in an outage, new connections, and
+   * polls of nodes whose role stays the same. Older runs and schedules have other events. Default: true, except with a
+   * schedule.
+   */
+  sparesRequests: z.boolean().optional(),
+  /**
    * Whether an episode of guests waits for its lagging nodes. Older runs have other events. Default: true, except with a
    * schedule, whose times include such waits.
    */

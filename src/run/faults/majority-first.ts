@@ -153,7 +153,7 @@ export class MajorityFirst {
       const growingUs = Math.min(PROBES.mostUs, Math.max(PROBES.leastUs, PROBES.share * (nowUs - fromUs)));
       // A request that is lost occupies its client until the timeout, so keep some clients free.
       const gapUs = Math.max(growingUs, load().outstanding > 1 ? load().sustainedGapUs : 0);
-      if (nowUs - askedUs >= (awaited === 'service' ? gapUs : NUDGE_US)) {
+      if (nowUs - askedUs >= (awaited === 'service' ? gapUs : NUDGE_US) && !load().isThrottled) {
         askedUs = nowUs;
         load().addOperation();
       }

@@ -17,7 +17,7 @@ import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addFileOperations } from './file-operations.js';
 import { addHolds } from './holds.js';
-import { addElectionWatch, addStatusProbes, replicasOf } from './status-probes.js';
+import { addElectionWatch, addRecoveryPolls, addStatusProbes, replicasOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
 import { addTraitors, addTwins } from './twins.js';
 
@@ -59,6 +59,7 @@ export function addLoadFeatures(testbed: Testbed, clients: Clients, observers: O
   const audit = addAudit(testbed, clients, replicas, faultLoad);
   addStatusProbes(testbed, replicas);
   addElectionWatch(testbed);
+  addRecoveryPolls(testbed);
   const holds = addHolds(testbed, clients, faultLoad, audit);
   const episodeLoad = addEpisodeLoad(testbed, clients);
   return addFaults(testbed, clients, {

@@ -1,10 +1,15 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { DigestEvent } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { Replicas } from '../load/replicas.js';
 import type { Testbed } from '../testbed.js';
+
+/** The interval of the polls during an election, as a share of the clients' timeout. */
+const WHILE_ELECTING = 1 / 10;
 
 /** Asks the nodes for their status and their digests at the moments when damage would show. */
 export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Replicas): void {
@@ -29,19 +34,48 @@ export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Rep
 
 /** In a lean run, asks the nodes more often from a fault until those that it has spared have a leader. */
 export function addElectionWatch({ run, cluster, poller, injector }: Testbed): void {
-  const { lean, watchesElections } = run.plan.options;
+  const { lean, watchesElections, sparesRequests, operationTimeoutMs } = run.plan.options;
   if (!lean || !watchesElections) return;
   let sinceUs = 0;
-  const hurry = (): void => {
+  const electing = (): NodeId[] => {
     const nodes = injector.unharmed(cluster.nodes);
     const isElecting = nodes.length < cluster.nodes.length && poller.leaderAmong(nodes, sinceUs) === undefined;
-    if (isElecting && poller.lastLeader !== undefined) for (const node of nodes) poller.hurry(node, 1);
+    return isElecting && poller.lastLeader !== undefined ? nodes : [];
+  };
+  const hurry = (): void => {
+    for (const node of electing()) {
+      if (sparesRequests) poller.askWithin(node, WHILE_ELECTING * usFromMs(operationTimeoutMs));
+      else poller.hurry(node, 1);
+    }
   };
   run.hooks.add({
     onStatus: hurry,
     onFault: ({ phase, timeUs, at }) => {
       if (phase === 'inject' && (!at || isFileOperation(at.function))) sinceUs = timeUs;
       hurry();
+    },
+  });
+}
+
+/**
+ * Asks sooner for the statuses that an episode waits for after a heal: those of the leader and of the lagging nodes. It
+ * reacts only to events, so that the run's schedule polls at the same times.
+ */
+export function addRecoveryPolls({ run, cluster, clock, poller }: Testbed): void {
+  const { lean, sparesRequests } = run.plan.options;
+  if (!lean || !sparesRequests) return;
+  const { health, catchUp } = run.liveness;
+  const hurryLaggards = (): void => {
+    for (const node of catchUp?.underLoad?.awaited(clock.nowUs()) ?? []) poller.hurry(node, 1);
+  };
+  run.hooks.add({
+    onStatus: hurryLaggards,
+    onFault: hurryLaggards,
+    onOutcome: (_, { type }) => {
+      if (type !== 'ok' || !health.isCalm || poller.lastLeader === undefined) return;
+      if (poller.hasLeaderSince(health.changedUs)) return;
+      const leaders = poller.leaders();
+      for (const node of leaders.length > 0 ? leaders : cluster.nodes) poller.hurry(node, 1);
     },
   });
 }

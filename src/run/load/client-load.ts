@@ -10,6 +10,7 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
 import type { Recorder } from '../record/recorder.js';
 import { type Aimed, aimedAt } from './aimed.js';
+import type { OutageThrottle } from './outage-throttle.js';
 
 /**
  * Longest time that a due operation waits for a free client process. After that, the operation is dropped and counted.
@@ -52,6 +53,12 @@ export interface ClientLoadContext {
    * became free last.
    */
   readonly choice?: Random | undefined;
+  /**
+   * With `choice`: the nodes. An operation then gets one of them at random, unless it names one, and goes to a client that
+   * has last used that node. This saves new connections.
+   */
+  readonly reusesClientsOf?: readonly NodeId[] | undefined;
+  readonly throttle?: OutageThrottle | undefined;
   readonly newClient: (process: ProcessId) => Client;
   readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
   /** Tells the workload that a drawn operation was not invoked. */
@@ -80,6 +87,8 @@ interface Worker {
   process: ProcessId;
   client: Client;
   outstanding: Invocation | undefined;
+  /** The node of the client's latest answer. */
+  node: NodeId | undefined;
 }
 
 /** An operation that waits for a free process. */
@@ -129,6 +138,7 @@ export class ClientLoad {
       process: first + place,
       client: context.newClient(first + place),
       outstanding: undefined,
+      node: undefined,
     }));
     this.idle = [...this.workers].reverse();
   }
@@ -149,7 +159,7 @@ export class ClientLoad {
       // Takes every arrival that is due by now: real timers fire up to 1 ms late, so one arrival per timer would limit
       // the rate to 1000 a second.
       do {
-        if (this.pauses === 0) this.backlog.push({ dueUs: next });
+        if (this.pauses === 0 && !this.isThrottled) this.backlog.push({ dueUs: next });
         next = arrivals.next();
       } while (next <= clock.nowUs());
       this.startWaiting();
@@ -198,6 +208,12 @@ export class ClientLoad {
     this.restrictions.push(only);
     this.dropBacklog();
     return () => void this.restrictions.splice(this.restrictions.indexOf(only), 1);
+  }
+
+  /** Whether an operation that only asks if the cluster serves should be left out now. */
+  get isThrottled(): boolean {
+    const { throttle, clock } = this.context;
+    return throttle?.holdsBack(clock.nowUs()) ?? false;
   }
 
   /** The gap between operations at which a client is free for each, even if all of them time out. */
@@ -302,7 +318,7 @@ export class ClientLoad {
   }
 
   private startWaiting(): void {
-    const { clock, choice } = this.context;
+    const { clock } = this.context;
     if (!this.allows(true) && !this.allows(false)) this.dropBacklog();
     while (this.idle.length > 0 && this.nextOperation) {
       const due = this.backlog.shift();
@@ -314,14 +330,23 @@ export class ClientLoad {
         done?.();
         continue;
       }
-      const worker = (choice ? this.idle.splice(choice.int(0, this.idle.length - 1), 1)[0] : this.idle.pop()) as Worker;
+      const [operation, origin] = this.take(request, this.nextOperation);
+      const worker = this.takeWorker(operation);
       const release = (answer: Answer): void => {
         this.release(worker);
         done?.(answer);
       };
-      const [operation, origin] = this.take(request, this.nextOperation);
       this.perform(worker, operation, release, dueUs, origin);
     }
+  }
+
+  private takeWorker(operation: Operation): Worker {
+    const { idle } = this;
+    const { choice, reusesClientsOf: nodes } = this.context;
+    if (!choice) return idle.pop() as Worker;
+    const node = nodes && (operation.node ?? choice.pick(nodes));
+    const connected = node === undefined ? -1 : idle.findLastIndex((worker) => worker.node === node);
+    return idle.splice(connected >= 0 ? connected : choice.int(0, idle.length - 1), 1)[0] as Worker;
   }
 
   private take(request: Due['request'], next: () => Operation): [Operation, Origin | undefined] {
@@ -393,6 +418,7 @@ export class ClientLoad {
     if (worker.outstanding !== invocation) return;
     const { operation, invokedUs, done } = invocation;
     worker.outstanding = undefined;
+    worker.node = answer.type === 'info' ? undefined : answer.node;
     recorder.record(completionEvent(worker.process, operation, clock.nowUs(), answer));
     onOutcome(operation, answer, invokedUs);
     if (answer.type === 'info') {

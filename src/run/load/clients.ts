@@ -14,6 +14,7 @@ import type { RunContext } from '../run-context.js';
 import { asDrawn } from './aimed.js';
 import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
 import { NodeClients } from './node-clients.js';
+import { OutageThrottle } from './outage-throttle.js';
 import { ReadProbes } from './read-probes.js';
 import { RecoveryWatch } from './recovery-watch.js';
 import { untilReadable } from './until-readable.js';
@@ -101,12 +102,19 @@ export class Clients {
     };
     const common = { clock, recorder, skip, onOutcome: this.onOutcome };
     const all = processesOf(options);
+    // Other workloads keep leases or locks alive, which takes their steady load.
+    const spares = options.lean && options.sparesRequests && workload.readsOf !== undefined;
+    // A schedule lists only the operations that were invoked.
+    const throttle = spares && !schedule ? new OutageThrottle(timeoutMs) : undefined;
+    if (throttle) this.run.hooks.add({ onEvent: (event) => throttle.observe(event) });
     const load = new ClientLoad({
       ...common,
       concurrency: options.concurrency,
       processes: { first: 0, all },
       operationTimeoutMs: timeoutMs,
       choice: plan.system.stickyClients || options.lean ? random.fork('free clients') : undefined,
+      reusesClientsOf: spares ? nodes : undefined,
+      throttle,
       // `place` is left out in the simulator, where it would change the events of existing seeds.
       newClient: (process) =>
         this.newClient(process, plan.traits.replayable ? { timeoutMs } : { timeoutMs, place: process % all }),

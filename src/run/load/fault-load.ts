@@ -29,11 +29,15 @@ export class FaultLoad {
   /** The node that the probes go to. */
   private probed: NodeId | undefined;
 
-  /** @param addOperation makes one more operation due at once, by default for the node that its client chooses */
+  /**
+   * @param addOperation makes one more operation due at once, by default for the node that its client chooses
+   * @param isThrottled whether a probe should be left out now
+   */
   constructor(
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly addOperation: (node?: NodeId) => void,
+    private readonly isThrottled: () => boolean,
   ) {}
 
   /** Resolves when the fault is to begin. */
@@ -62,7 +66,7 @@ export class FaultLoad {
     const fromUs = clock.nowUs();
     const gapUs = (): Micros => Math.max(PROBES.leastUs, Math.round(PROBES.share * (clock.nowUs() - fromUs)));
     const probe = (): void => {
-      this.add(1, node);
+      if (!this.isThrottled()) this.add(1, node);
       timer = clock.setTimer(gapUs(), probe);
     };
     let timer = clock.setTimer(gapUs(), probe);

@@ -3,6 +3,7 @@ import { type Leader, leadersIn, leads } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
+import type { RunOptions } from '../../results/store/run-record.js';
 
 const POLL_INTERVAL_US = usFromMs(250);
 
@@ -12,13 +13,29 @@ const WHILE_DOWN = 1 / 8;
 /** The checks of liveness take a longer silence to mean that the polls have ended. */
 const LONGEST_INTERVAL_US = usFromMs(4000);
 
+/** The interval of a settled node is up to `times` as long, but at most this share of the clients' timeout. */
+const SETTLED = { times: 3, ofTimeout: 1 / 3 } as const;
+
+/** The time between two polls of a node in a lean run. */
+export interface LeanIntervals {
+  readonly usualUs: Micros;
+  /** For a node that has named the same leader and term twice in a row. */
+  readonly settledUs: Micros;
+}
+
 /**
- * The time between two polls of a node in a lean run. A status costs a server as much as an operation, so there are no
- * more polls than operations. A declared election still never passes unseen.
+ * A status costs a server as much as an operation, so there are no more polls than operations. A declared election still
+ * never passes unseen.
  */
-export function leanIntervalUs(nodes: number, rate: number, electionMs = Number.POSITIVE_INFINITY): Micros {
-  const wishedUs = Math.min((1e6 * nodes) / rate, 1000 * electionMs, LONGEST_INTERVAL_US);
-  return Math.max(POLL_INTERVAL_US, Math.round(wishedUs));
+export function leanIntervals(
+  nodes: number,
+  { rate, operationTimeoutMs, sparesRequests }: RunOptions,
+  electionMs = Number.POSITIVE_INFINITY,
+): LeanIntervals {
+  const longestUs = Math.min(1000 * electionMs, LONGEST_INTERVAL_US);
+  const usualUs = Math.max(POLL_INTERVAL_US, Math.round(Math.min((1e6 * nodes) / rate, longestUs)));
+  const wishedUs = Math.min(SETTLED.times * usualUs, SETTLED.ofTimeout * usFromMs(operationTimeoutMs), longestUs);
+  return { usualUs, settledUs: sparesRequests ? Math.max(usualUs, wishedUs) : usualUs };
 }
 
 interface PollerContext {
@@ -30,8 +47,8 @@ interface PollerContext {
   readonly onStatus: (node: NodeId, status: NodeStatus) => void;
   /** Called when the node that leads is another than the last one that did. */
   readonly onNewLeader?: () => void;
-  /** If given, the nodes take turns within this interval, and one that another names as leader is asked soon. */
-  readonly leanIntervalUs?: Micros | undefined;
+  /** If given, the nodes take turns within these intervals, and one that another names as leader is asked soon. */
+  readonly leanIntervals?: LeanIntervals | undefined;
 }
 
 /** Asks every node for its status, four times a second unless the run is lean, and keeps the latest answer of each. */
@@ -41,6 +58,8 @@ export class StatusPoller {
   private readonly askedUs = new Map<NodeId, Micros>();
   /** How many answers each node is to give at the usual interval, although the run is lean. */
   private readonly hurried = new Map<NodeId, number>();
+  /** When each node's next poll is due, unless it is hurried. */
+  private readonly dueUs = new Map<NodeId, Micros>();
   private readonly withLogs = new Set<NodeId>();
   /** Each ends the pause before a node's next poll. A node is never asked twice at once, so its answers are in order. */
   private readonly wakers = new Map<NodeId, () => void>();
@@ -59,6 +78,11 @@ export class StatusPoller {
   /** In a lean run: asks the node at the usual interval until it has answered this often. */
   hurry(node: NodeId, answers: number): void {
     this.hurried.set(node, Math.max(answers, this.hurried.get(node) ?? 0));
+  }
+
+  /** In a lean run: asks the node about this long after its latest poll, unless it is due sooner. */
+  askWithin(node: NodeId, intervalUs: Micros): void {
+    this.dueUs.set(node, Math.min(this.dueUs.get(node) ?? 0, dueAfter(this.askedUs.get(node) ?? 0, intervalUs)));
   }
 
   /** Asks the node at once if it has ever reported the length of its log, unless it is being asked. */
@@ -117,17 +141,19 @@ export class StatusPoller {
   }
 
   private async watchNode(node: NodeId, place: number): Promise<void> {
-    const { clock, nodes, leanIntervalUs: intervalUs = 0 } = this.context;
+    const { clock, nodes } = this.context;
+    const { usualUs = 0, settledUs = 0 } = this.context.leanIntervals ?? {};
     let next: Micros = clock.nowUs();
-    let dueUs = next;
     for (let isFirst = true; !this.stopped; isFirst = false) {
       const askedUs = clock.nowUs();
-      if (askedUs >= this.pausedUntilUs && (askedUs >= dueUs || (this.hurried.get(node) ?? 0) > 0)) {
+      const isDue = askedUs >= (this.dueUs.get(node) ?? 0) || (this.hurried.get(node) ?? 0) > 0;
+      if (isDue && askedUs >= this.pausedUntilUs) {
         const status = await this.context.status(node);
         if (this.stopped) return;
         this.askedUs.set(node, askedUs);
+        const intervalUs = isSettled(this.latest.get(node), status) ? settledUs : usualUs;
+        this.dueUs.set(node, dueAfter(askedUs, isFirst ? (intervalUs * (place + 1)) / nodes.length : intervalUs));
         this.keep(node, status);
-        dueUs = askedUs + (isFirst ? (intervalUs * (place + 1)) / nodes.length : intervalUs) - POLL_INTERVAL_US / 2;
       }
       next = Math.max(next + POLL_INTERVAL_US, clock.nowUs());
       await new Promise<void>((resolve) => {
@@ -156,4 +182,13 @@ export class StatusPoller {
     this.lastLeader = newest;
     this.context.onNewLeader?.();
   }
+}
+
+/** Polls keep to the usual interval's beat, so this chooses the nearest one. */
+function dueAfter(askedUs: Micros, intervalUs: Micros): Micros {
+  return askedUs + intervalUs - POLL_INTERVAL_US / 2;
+}
+
+function isSettled(before: NodeStatus | undefined, { leader, term }: NodeStatus): boolean {
+  return leader !== undefined && leader === before?.leader && term === before.term;
 }

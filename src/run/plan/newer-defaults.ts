@@ -13,6 +13,7 @@ export const FRESH_DEFAULTS = [
   'assertions',
   'readsFirst',
   'watchesElections',
+  'sparesRequests',
   'pinsHost',
   'linuxTcp',
   'awaitsCatchUp',
