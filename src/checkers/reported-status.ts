@@ -169,6 +169,7 @@ class StatusChecker implements StatusJudge {
   readonly name = 'reported-status';
   readonly reads = 'history';
   readonly class = 'safety';
+  readonly interimCheck = 'same-instance';
   private readonly nodes = new Map<NodeId, Reports>();
   private readonly mayForget: boolean;
   private readonly leaders = new Map<number, Map<NodeId, Micros>>();

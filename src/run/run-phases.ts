@@ -40,7 +40,9 @@ export class RunPhases implements Phases {
     this.clients = new Clients(run, cluster);
     this.testbed = new Testbed(run, cluster, {
       clock: cluster.clock,
-      leanIntervals: options.lean ? leanIntervals(cluster.nodes.length, options, run.liveness.limits.electionMs) : undefined,
+      leanIntervals: options.lean
+        ? leanIntervals(cluster.nodes.length, options, run.liveness.limits.electionMs)
+        : undefined,
       traitors: run.liveness.health.copied,
       onJoining: (node) => run.cues.joining(node),
       pauses: this.clients.pauses,

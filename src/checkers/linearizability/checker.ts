@@ -138,6 +138,12 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     if (typeof options.model !== 'string') this.unjudged = new UnjudgedRefusals(options.model.refusals);
   }
 
+  /** Unlike the weaker promises, linearizability holds for a history if it holds for each object (Herlihy and Wing). */
+  get interimCheck(): 'changed-keys' | undefined {
+    const { promise = 'linearizable' } = this.options;
+    return promise === 'linearizable' && this.object.model.partition ? 'changed-keys' : undefined;
+  }
+
   private get isUsersModel(): boolean {
     return typeof this.options.model !== 'string';
   }

@@ -244,6 +244,13 @@ export interface Checker {
   /** For safety: whether the checker has found a violation so far. A hunt polls it often, to end the run early. */
   readonly hasViolation?: (() => boolean) | undefined;
   /**
+   * For safety without `hasViolation`: how a hunt judges a run in progress. Default: a fresh instance gets all events.
+   *
+   * - `changed-keys`: each key is judged by itself, so a fresh instance gets only the operations of keys that have new ones.
+   * - `same-instance`: `conclude` may be called at any time, and again.
+   */
+  readonly interimCheck?: 'changed-keys' | 'same-instance' | undefined;
+  /**
    * For a checker that reads the trace: called when a fault was injected or healed. These calls are not synchronized
    * with the trace events.
    */

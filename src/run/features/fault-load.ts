@@ -18,9 +18,12 @@ export function addFaultLoad(testbed: Testbed, clients: Clients): FaultLoad | un
 
 /** A source of further operations, which ends with the load. */
 export function newFaultLoad({ run, clock }: Testbed, clients: Clients): FaultLoad {
-  const load = new FaultLoad(clock, run.random.fork('fault load'), (node) =>
-    node === undefined ? clients.started?.addOperation() : void clients.started?.ask({ node, takes: () => true }),
-() => clients.started?.isThrottled === true,
+  const load = new FaultLoad(
+    clock,
+    run.random.fork('fault load'),
+    (node) =>
+      node === undefined ? clients.started?.addOperation() : void clients.started?.ask({ node, takes: () => true }),
+    () => clients.started?.isThrottled === true,
   );
   run.hooks.add({ onLoadEnd: () => load.stop() });
   return load;

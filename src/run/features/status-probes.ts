@@ -8,8 +8,8 @@ import { isFileOperation } from '../../core/ports/file-operations.js';
 import { Replicas } from '../load/replicas.js';
 import type { Testbed } from '../testbed.js';
 
-/** The interval of the polls during an election, as a share of the clients' timeout. */
-const WHILE_ELECTING = 1 / 10;
+/** The interval of the polls during an election, as a share of its declared length. */
+const WHILE_ELECTING = 1 / 12;
 
 /** Asks the nodes for their status and their digests at the moments when damage would show. */
 export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Replicas): void {
@@ -34,8 +34,9 @@ export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Rep
 
 /** In a lean run, asks the nodes more often from a fault until those that it has spared have a leader. */
 export function addElectionWatch({ run, cluster, poller, injector }: Testbed): void {
-  const { lean, watchesElections, sparesRequests, operationTimeoutMs } = run.plan.options;
+  const { lean, watchesElections, sparesRequests } = run.plan.options;
   if (!lean || !watchesElections) return;
+  const { electionMs = 0 } = run.liveness.limits;
   let sinceUs = 0;
   const electing = (): NodeId[] => {
     const nodes = injector.unharmed(cluster.nodes);
@@ -44,7 +45,7 @@ export function addElectionWatch({ run, cluster, poller, injector }: Testbed): v
   };
   const hurry = (): void => {
     for (const node of electing()) {
-      if (sparesRequests) poller.askWithin(node, WHILE_ELECTING * usFromMs(operationTimeoutMs));
+      if (sparesRequests) poller.askWithin(node, WHILE_ELECTING * usFromMs(electionMs));
       else poller.hurry(node, 1);
     }
   };

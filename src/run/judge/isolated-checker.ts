@@ -1,7 +1,13 @@
 import { outOfMemory } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
-import { CHECKER_CLASSES, type Checker, type CheckResult, classOf } from '../../core/contracts/checker.js';
+import {
+  CHECKER_CLASSES,
+  type Checker,
+  type CheckResult,
+  classOf,
+  type Verdict,
+} from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../core/kernel/errors.js';
@@ -22,6 +28,7 @@ export class IsolatedChecker implements Checker {
   readonly reads: Checker['reads'];
   readonly class: Checker['class'];
   readonly hasViolation: Checker['hasViolation'];
+  readonly interimCheck: Checker['interimCheck'];
   readonly observeHistory: Checker['observeHistory'];
   private failure: unknown;
   private readonly memory = watchNodeMemory();
@@ -42,6 +49,7 @@ export class IsolatedChecker implements Checker {
         `Choose from: ${CHECKER_CLASSES.join(', ')}.`,
       );
     this.hasViolation = checker.hasViolation?.bind(checker);
+    this.interimCheck = checker.interimCheck;
     this.observeHistory = checker.observeHistory?.bind(checker);
   }
 
@@ -81,15 +89,16 @@ export class IsolatedChecker implements Checker {
     throw new AssayError('plugin', `the checker ${this.name} returned a malformed result (${problem})`, RESULT_FORM);
   }
 
-  /** For an interim check. Unlike {@link conclude}, it answers at once if the checker does. Errors count as no violation. */
-  concludesInvalid(budgetMs: number): boolean | Promise<boolean> {
-    if (this.failure !== undefined || this.isStopped) return false;
-    const isInvalid = ({ verdict }: CheckResult): boolean => verdict === 'invalid';
+  /** For an interim check. Unlike {@link conclude}, it answers at once if the checker does. After an error, it is `unknown`. */
+  interimVerdict(budgetMs: number): Verdict | Promise<Verdict> {
+    if (this.failure !== undefined || this.isStopped) return 'unknown';
     try {
       const result = this.checker.conclude(budgetMs);
-      return result instanceof Promise ? result.then(isInvalid).catch(() => false) : isInvalid(result);
+      return result instanceof Promise
+        ? result.then(({ verdict }) => verdict).catch((): Verdict => 'unknown')
+        : result.verdict;
     } catch {
-      return false;
+      return 'unknown';
     }
   }
 

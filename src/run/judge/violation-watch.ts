@@ -1,9 +1,10 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
-import type { RunEvent } from '../../core/history/events.js';
+import { isOperation, type RunEvent } from '../../core/history/events.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunPlan } from '../plan/plan-run.js';
+import { IsolatedChecker } from './isolated-checker.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
 
 /**
@@ -23,6 +24,7 @@ const MOST_HELD = 200_000;
 
 interface WatchContext {
   readonly plan: RunPlan;
+  /** The run's own. They begin with those of {@link createWorkloadAndCheckers}, in that order. */
   readonly checkers: readonly Checker[];
   /** Whether it judges only in {@link ViolationWatch.onSilence}. */
   readonly awaitsSilence: boolean;
@@ -33,13 +35,15 @@ interface WatchContext {
 
 /**
  * Detects a safety violation while the run is in progress. Checkers with `hasViolation` are asked after each event. For
- * the others there are interim checks: whenever the run's length has doubled, fresh instances judge all events so far.
- * The verdict still comes from the run's own checkers.
+ * the others there are interim checks, after each episode and whenever the run's length has doubled. These judge only what is
+ * new, as far as a checker's `interimCheck` allows. The verdict still comes from the run's own checkers, which see all events.
  */
 export class ViolationWatch {
   private readonly prompt: readonly Checker[];
   private readonly holdsTrace: boolean;
   private held: RunEvent[] | undefined = [];
+  /** By the place of a checker: how many of the held events it has found valid. */
+  private readonly validEvents = new Map<number, number>();
   private events = 0;
   private dueEvents: number;
   private hasJudgedSilence = false;
@@ -85,16 +89,35 @@ export class ViolationWatch {
   private async look(events: readonly RunEvent[], ignored: readonly string[], onViolation: () => void): Promise<void> {
     const { plan, memberChanges } = this.context;
     const { checkers } = createWorkloadAndCheckers(plan, new Random(plan.options.seed), undefined, memberChanges);
-    const fresh = checkers.filter((checker) => needsLook(checker) && !ignored.includes(checker.name));
-    for (const checker of fresh) {
-      for (const event of events) {
-        if ((event.kind === 'trace') === (checker.reads === 'trace')) checker.observe(event);
-        else if (event.kind === 'fault') checker.afterFault(event);
-      }
-    }
-    const answers = fresh.map((checker) => checker.concludesInvalid(LOOK_MS));
-    if (answers.includes(true) || (await Promise.all(answers)).includes(true)) onViolation();
+    const { length } = events;
+    const answers = checkers.map((fresh, place) =>
+      needsLook(fresh) && !ignored.includes(fresh.name)
+        ? this.upToDate(fresh, place, events).interimVerdict(LOOK_MS)
+        : undefined,
+    );
+    const verdicts = answers.includes('invalid') ? answers : await Promise.all(answers);
+    for (const [place, verdict] of verdicts.entries()) if (verdict === 'valid') this.validEvents.set(place, length);
+    if (verdicts.includes('invalid')) onViolation();
   }
+
+  /** An instance of the checker that has seen all that it needs to judge the new events. */
+  private upToDate(fresh: IsolatedChecker, place: number, events: readonly RunEvent[]): IsolatedChecker {
+    const own = this.context.checkers[place];
+    if (fresh.interimCheck === 'same-instance' && own instanceof IsolatedChecker) return own;
+    const needed =
+      fresh.interimCheck === 'changed-keys' ? ofKeysUsedFrom(this.validEvents.get(place) ?? 0, events) : events;
+    for (const event of needed) {
+      if ((event.kind === 'trace') === (fresh.reads === 'trace')) fresh.observe(event);
+      else if (event.kind === 'fault') fresh.afterFault(event);
+    }
+    return fresh;
+  }
+}
+
+/** All operations, the earlier ones too, of the keys that have one from this index on. */
+function ofKeysUsedFrom(index: number, events: readonly RunEvent[]): RunEvent[] {
+  const keys = new Set(events.slice(index).flatMap((event) => (isOperation(event) ? [event.key ?? ''] : [])));
+  return events.filter((event) => isOperation(event) && keys.has(event.key ?? ''));
 }
 
 function needsLook(checker: Checker): boolean {
