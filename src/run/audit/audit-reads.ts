@@ -49,6 +49,8 @@ export class AuditReads {
   private latestAcknowledged: Operation | undefined;
   /** By the id of a cut, or 0: how many updates were read back. */
   private readonly readBack = new Map<number, number>();
+  /** How many of the `earlier` reads are from before the latest crash of all nodes. */
+  private beforeCrash = 0;
   private isOver = false;
 
   constructor(private readonly context: ReadsContext) {
@@ -118,11 +120,19 @@ export class AuditReads {
       await Promise.all(others.slice(from, from + AT_ONCE).map((read) => this.valueAt(node, read)));
   }
 
+  /** Treats the keys of the episodes since the last crash as this one's oldest. No node has had to load them from its disk. */
+  recallSinceCrash(): void {
+    for (const read of [...this.earlier.splice(this.beforeCrash), ...this.written.values()])
+      remember(this.written, read);
+  }
+
   endEpisode(hasCrashed: boolean): void {
     this.earlier.push(...this.written.values());
     this.written.clear();
     this.readBack.clear();
-    if (hasCrashed) this.doubted.clear();
+    if (!hasCrashed) return;
+    this.doubted.clear();
+    this.beforeCrash = this.earlier.length;
   }
 
   /** Ends with the load, because a schedule lists no later operation. */

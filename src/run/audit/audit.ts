@@ -114,6 +114,7 @@ export class Audit {
     const hasCrashed = !signal.aborted && !injector.hasLostNode && (await this.crashAll(crashing));
     if (hasCrashed) {
       if (!(await recover())) return false;
+      reads.recallSinceCrash();
       await reads.askEach();
     }
     reads.endEpisode(hasCrashed);

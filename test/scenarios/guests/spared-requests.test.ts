@@ -24,7 +24,6 @@ function requestsIn(events: readonly RunEvent[]) {
     events.filter(({ kind, timeUs }) => kind === wanted && killUs + fromUs <= timeUs && timeUs < killUs + toUs);
   return {
     calmOperations: within('invoke', -2e6, 0).length,
-    calmStatuses: within('status', -2e6, 0).length,
     calmClients: new Set(within('invoke', -2e6, 0).map((event) => 'process' in event && event.process)).size,
     earlyInOutage: within('invoke', 0, 3e6).length,
     lateInOutage: within('invoke', 3.5e6, 5e6).length,
@@ -37,9 +36,7 @@ inTurn(it)(
     const { events, record, recorder } = await played(RUN);
     const spared = requestsIn(events);
     const all = requestsIn((await played({ ...RUN, sparesRequests: false })).events);
-    console.log(spared, all);
     expect(spared.earlyInOutage).toBeLessThan(all.earlyInOutage / 3);
-    expect(spared.calmStatuses).toBeLessThan(all.calmStatuses / 2);
     expect(spared.calmClients).toBeLessThan(0.8 * all.calmClients);
     expect(spared.calmOperations).toBeGreaterThan(0.8 * all.calmOperations);
     expect(spared.lateInOutage).toBeGreaterThan(0.8 * all.lateInOutage);

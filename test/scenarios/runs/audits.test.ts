@@ -56,6 +56,17 @@ it('an audit has a bare majority acknowledge an update, crashes it at once, and 
   expect(later.filter(isUpdate)).not.toContainEqual(expect.objectContaining({ key }));
 });
 
+it('a crash is followed by reads of the keys of earlier episodes without one', async () => {
+  const { events, record } = await played(run([[PAUSE], [PAUSE], [KILL]], { workloadOptions: { keys: '2' } }));
+  const [, , lastUs = 0] = record.episodeStartsUs ?? [];
+  const healedUs = events.findLast(({ kind }) => kind === 'fault')?.timeUs ?? 0;
+  const keysOf = (some: RunEvent[]) => [...new Set(some.map((event) => 'key' in event && event.key))];
+  const written = keysOf(events.filter((each) => each.kind === 'ok' && isUpdate(each) && each.timeUs < lastUs));
+  const read = keysOf(events.filter((each) => each.kind === 'invoke' && each.isAdded && each.timeUs > healedUs));
+  expect(written.length).toBeGreaterThan(2);
+  expect(read).toEqual(expect.arrayContaining(written));
+});
+
 it('an audit asks every node', () => {
   const asked = whole.events.flatMap((event) => (event.kind === 'invoke' && event.isAdded ? (event.node ?? []) : []));
   expect(new Set(asked)).toEqual(new Set(['n1', 'n2', 'n3']));
