@@ -21,6 +21,8 @@ export class OutageThrottle {
   private firstUs: Micros = 0;
   private lastUs: Micros = 0;
   private isLoading = false;
+  /** The faults in force that began at a function. Any operation may race with a thread that is paused there. */
+  private readonly holds = new Set<number>();
 
   constructor(operationTimeoutMs: number) {
     this.timeoutUs = usFromMs(operationTimeoutMs);
@@ -28,8 +30,12 @@ export class OutageThrottle {
 
   observe(event: RunEvent): void {
     if (event.kind === 'phase') this.isLoading = event.phase === 'load';
-    else if (event.kind === 'ok' || event.kind === 'fault') this.unserved = 0;
-    else if (event.kind === 'invoke') {
+    else if (event.kind === 'ok') this.unserved = 0;
+    else if (event.kind === 'fault') {
+      this.unserved = 0;
+      if (event.phase === 'inject' && event.at) this.holds.add(event.id);
+      else this.holds.delete(event.id);
+    } else if (event.kind === 'invoke') {
       if (this.unserved++ === 0) this.firstUs = event.timeUs;
       this.lastUs = event.timeUs;
     }
@@ -39,7 +45,8 @@ export class OutageThrottle {
   holdsBack(nowUs: Micros): boolean {
     const { timeoutUs } = this;
     const outageUs = nowUs - this.firstUs;
-    if (!this.isLoading || this.unserved < OUTAGE.operations || outageUs < OUTAGE.us) return false;
+    if (!this.isLoading || this.holds.size > 0) return false;
+    if (this.unserved < OUTAGE.operations || outageUs < OUTAGE.us) return false;
     return outageUs < timeoutUs && nowUs - this.lastUs < Math.min(GAP.ofOutage * outageUs, GAP.ofTimeout * timeoutUs);
   }
 }
