@@ -277,6 +277,12 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'which episodes follow the crash of a node',
     affects: ({ options }) => options.restartsCrashed === true && !options.schedule,
   },
+  {
+    revision: 17,
+    what: 'which keys a data-loss check reads after its crash',
+    affects: ({ options }) =>
+      options.nemeses.some(({ options: own }) => own.after === 'episode' && Number(own.episode) > 1),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
