@@ -16,8 +16,11 @@ export interface BugDescription {
   readonly source: string;
   /** Whether the search's authors knew the bug before the lot, so that it cannot be set aside. */
   readonly wasKnown?: boolean;
-  /** The flags of an `assay run` that shows the bug, without `--release` and `--backend`. No value has a space. */
-  readonly aimed: string;
+  /**
+   * The flags of an `assay run` that shows the bug, without `--release` and `--backend`. No value has a space. A bug with
+   * a schedule needs none.
+   */
+  readonly aimed?: string;
   /**
    * What shows that the bug's condition held, even if no harm followed. `line` is matched against a log line's words, as
    * `signOfLine` gives them. `function` is matched against the names in the coverage.

@@ -22,7 +22,7 @@ export async function flawOf(bug: Bug, checkout: string, results: string): Promi
 }
 
 async function aimedRuns(
-  { system, aimed, schedule }: Bug,
+  { system, aimed = '', schedule }: Bug,
   release: string,
   checkout: string,
   folder: string,

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
-import type { FaultEvent } from '../../../src/core/history/events.js';
+import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
 import { runNodes } from '../../../src/core/kernel/ids.js';
 import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { timedLines } from '../../../src/results/report/run-view/node-logs.js';
 import type { LogLine } from '../../../src/results/report/run-view/run-view.js';
-import { readFaults } from '../../../src/results/store/event-reader.js';
+import { readEvents } from '../../../src/results/store/event-reader.js';
 import { HISTORY_FILE, type RunFolder } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { provenAtUs } from '../../../src/results/verdict/findings.js';
@@ -18,7 +18,9 @@ export interface Violation {
   readonly nodes: readonly string[];
   readonly fromUs: number;
   readonly options: RunOptions;
-  /** The injections and heals until it was proven. */
+  /** The history until it was proven. */
+  readonly events: readonly RunEvent[];
+  /** The injections and heals among those events. */
   readonly faults: readonly FaultEvent[];
   /** All nodes' lines until it was proven, in the order of time. */
   readonly lines: readonly LogLine[];
@@ -47,7 +49,9 @@ export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
   const { checks, options } = await folder.readRecord();
   const found = checks.flatMap(({ verdict, anomalies }) => (verdict === 'invalid' ? anomalies : []));
   if (found.length === 0) return [];
-  const faults = await readFaults(recordedFile(folder.file(HISTORY_FILE)));
+  const history: RunEvent[] = [];
+  for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)), { onTornTail: () => {} }))
+    history.push(event);
   const lines: LogLine[] = [];
   for (const node of runNodes(options).filter((each) => existsSync(folder.file(`nodes/${each}.log`))))
     for await (const line of timedLines(folder.path, node)) lines.push(line);
@@ -56,6 +60,8 @@ export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
     const { kind: rule, title, place = [], story, circumstances = {}, nodes = [], fromUs = 0 } = anomaly;
     const isEarlier = ({ timeUs }: { readonly timeUs: number }): boolean => timeUs <= provenAtUs(anomaly);
     const text = [title, place, story, ...Object.values(circumstances)].flat().join('\n');
-    return { rule, text, nodes, fromUs, options, faults: faults.filter(isEarlier), lines: lines.filter(isEarlier) };
+    const events = history.filter(isEarlier);
+    const faults = events.filter((event) => event.kind === 'fault');
+    return { rule, text, nodes, fromUs, options, events, faults, lines: lines.filter(isEarlier) };
   });
 }

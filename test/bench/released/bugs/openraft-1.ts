@@ -1,0 +1,35 @@
+import type { BugDescription } from '../bug.js';
+import type { Violation } from '../violations.js';
+import { isStall, isWrongData } from './symptoms.js';
+
+/** Whether half of the nodes lacked an entry after its commit, or another entry was applied in its place. */
+function hasCommitWithoutQuorum({ events, options }: Violation): boolean {
+  const reports = events.filter((event) => event.kind === 'status');
+  const states = reports.flatMap(({ status }) => status.applied ?? []);
+  const digests = new Map(states.map(({ index, digest }) => [index, digest]));
+  if (states.some(({ index, digest }) => digests.get(index) !== digest)) return true;
+  return reports.some(({ timeUs, status: { commitIndex = 0 } }) => {
+    // The answers to one poll arrive in any order.
+    const lacking = reports.filter(
+      (each) => each.timeUs > timeUs + 50_000 && (each.status.lastIndex ?? commitIndex) < commitIndex,
+    );
+    return 2 * new Set(lacking.map(({ node }) => node)).size >= options.nodes;
+  });
+}
+
+/**
+ * A leader commits what only a minority holds. If one follower overtakes another above the commit index, their order is
+ * not restored, and the slower one is counted too. That takes a quorum of at least four.
+ */
+export default {
+  system: 'openraft',
+  bad: '0.9.24',
+  fixed: '0.9.26',
+  firstFixed: '0.9.25',
+  source: 'https://github.com/databendlabs/openraft/commit/7d8bf714',
+  wasKnown: true,
+  isShownBy: (violation) =>
+    violation.options.nodes >= 6 &&
+    (isWrongData(violation) || isStall(violation) || /panic|exit/.test(violation.rule)) &&
+    hasCommitWithoutQuorum(violation),
+} satisfies BugDescription;

@@ -1,0 +1,38 @@
+import type { Violation } from '../violations.js';
+
+/** ZooKeeper logs this once at each start. */
+export const START = 'Reading configuration from';
+
+/** A follower's catching up with the transactions that it lacked. */
+interface Diff {
+  /** The follower's last transaction before it. */
+  readonly from: number;
+  /** The leader's last transaction. */
+  readonly to: number;
+  /** The rest of the follower's log. */
+  readonly later: string;
+}
+
+const ELECTION = /New election.*proposed zxid=(\w+)/;
+
+export function diffsIn({ lines }: Violation): Diff[] {
+  return [...new Set(lines.map(({ node }) => node))].flatMap((own) => {
+    const log = lines.flatMap(({ node, text }) => (node === own ? text : [])).join('\n');
+    return [...log.matchAll(/Getting a diff from the leader (\w+)/g)]
+      .map(({ 1: to, index }) => ({
+        from: Number(ELECTION.exec(log.slice(log.lastIndexOf('New election', index)))?.[1]),
+        to: Number(to),
+        later: log.slice(index),
+      }))
+      .filter(({ from, to }) => from < to);
+  });
+}
+
+/** If the follower got the whole diff, and then became the leader without it: what it logged in between. */
+export function untilLeadsWithout({ to, later }: Diff): string | undefined {
+  const end = later.indexOf('LEADING - LEADER ELECTION TOOK');
+  if (end < 0) return undefined;
+  const between = later.slice(0, end);
+  const proposed = Number(ELECTION.exec(between.slice(between.lastIndexOf('New election')))?.[1]);
+  return proposed < to && between.includes('received NEWLEADER') ? between : undefined;
+}
