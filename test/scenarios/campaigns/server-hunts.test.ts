@@ -71,6 +71,20 @@ describe('a hunt of a server in the simulator', () => {
     expectRememberedPace(IMAGINARY),
   );
 
+  inTurn(it)('avoids only the place of a failure that has one', async () => {
+    const place = 'undone:rename:/db';
+    const counts = { times: 3, triggers: [{ name: 'restart', near: 3, closest: 3 }], places: [place] };
+    const sightings = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] }];
+    const fails = ({ options }: RunRequest) => !options.avoids?.includes(place);
+    const pool = imaginaryPool(
+      1,
+      (_, request) => (fails(request) ? CRASH : 'valid'),
+      (_, request) => ({ calibration: PACE, ...(fails(request) && { sightings }) }),
+    );
+    const { record } = await hunted(IMAGINARY, 1, { pool, runs: 8 });
+    expect(Object.keys(record.hunt?.avoided ?? {})).toEqual([place]);
+  });
+
   /** The numbers of the runs that restart a node. Each of them has a crash. */
   async function runsWithRestarts(more: Partial<CampaignEnvironment>): Promise<number[]> {
     const numbers: number[] = [];
