@@ -92,19 +92,22 @@ export function twice(steps: DirectedSchedule): DirectedSchedule {
   return [...steps, ...steps].map((step) => ({ ...step, rounds: 0 }));
 }
 
+/** The schedule without the steps that {@link twice} has added. */
+export function once(schedule: DirectedSchedule): DirectedSchedule {
+  return schedule.filter(
+    ({ rounds, options }, place) => rounds !== 0 || schedule.findIndex((each) => each.options === options) === place,
+  );
+}
+
 /** The most rounds that a brief schedule names. */
 const BRIEF_ROUNDS = 10;
 
-/** The schedule without the steps that {@link twice} has added, and with few rounds. */
+/** The same, with few rounds. */
 export function briefly(schedule: DirectedSchedule): DirectedSchedule {
-  const isRepeated = ({ rounds, options }: DirectedNemesis, place: number): boolean =>
-    rounds === 0 && schedule.findIndex((each) => each.options === options) < place;
-  return schedule
-    .filter((step, place) => !isRepeated(step, place))
-    .map(({ options, ...nemesis }) => ({
-      ...nemesis,
-      options: Number(options.rounds) > BRIEF_ROUNDS ? { ...options, rounds: String(BRIEF_ROUNDS) } : options,
-    }));
+  return once(schedule).map(({ options, ...nemesis }) => ({
+    ...nemesis,
+    options: Number(options.rounds) > BRIEF_ROUNDS ? { ...options, rounds: String(BRIEF_ROUNDS) } : options,
+  }));
 }
 
 function named(name: string) {

@@ -5,7 +5,7 @@ import { FAMILIES, type Family, onlyFamily, schedulesOf } from '../../../drawing
 import { chosenSchedules } from '../../../drawing/schedules/any-nemesis.js';
 import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
 import { RELAY_OF_FIVE, RELAYS } from '../../../drawing/schedules/laggards.js';
-import { briefly } from '../../../drawing/schedules/notation.js';
+import { once } from '../../../drawing/schedules/notation.js';
 import { GRACEFUL_STOPS, OVERTAKEN_THREADS } from '../../../drawing/schedules/operations.js';
 import { OUTAGES } from '../../../drawing/schedules/outages.js';
 import { CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from '../../../drawing/schedules/races.js';
@@ -50,7 +50,7 @@ const OPERATOR_ACTIONS: readonly Group[] = [
 
 const MEMBER_CHANGES = named('meetings', 'slow changes', 'recalled members', 'changed laggards', 'changes while down');
 const FILE_OPERATIONS: readonly Group[] = [{ name: 'crashes at file operations', needs: [], schedules: CRASH_POINTS }];
-const THREAD_PAUSES: readonly Group[] = [{ name: 'races', needs: [], schedules: RACES }, ...named('functions')];
+const THREAD_PAUSES: readonly Group[] = [{ name: 'races', needs: [], schedules: RACES }];
 const REPLICAS: readonly Group[] = [
   { name: 'contested replicas', needs: ['no-leader'], schedules: CONTESTED_REPLICAS },
 ];
@@ -76,7 +76,7 @@ export const SOURCES: readonly Source[] = [
   { name: 'leader-changes',   share: 3,   scenarios: inTurn(LEADER_CHANGES) },
   { name: CRASH_SOURCE,       share: 3,   scenarios: inTurn(FILE_OPERATIONS) },
   { name: 'operator-actions', share: 3,   scenarios: inTurn(OPERATOR_ACTIONS) },
-  { name: 'thread-pauses',    share: 2,   scenarios: inTurn(THREAD_PAUSES) },
+  { name: 'thread-pauses',    share: 5,   scenarios: inTurn(THREAD_PAUSES) },
   { name: 'member-changes',   share: 2,   scenarios: inTurn(MEMBER_CHANGES) },
   { name: 'variations',       share: 2,   scenarios: variations },
   { name: 'bad-disks',        share: 1,   scenarios: inTurn(named('failed writes', 'crashes')) },
@@ -119,7 +119,7 @@ function inTurn(groups: readonly Group[]): (context: SourceContext) => Scenario[
         schedulesOf(group, context, context.random).map((schedule, index) => ({
           name,
           parts: [`${name} ${index}`],
-          schedule: briefly(schedule),
+          schedule: once(schedule),
         })),
       );
 }

@@ -70,7 +70,8 @@ beforeEach(async () => {
 
 describe('the sources of episodes', () => {
   it('share the work, and not the number of episodes', () => {
-    const { 'member-changes': costly, 'thread-pauses': cheap } = long.bySource;
+    // These two have equal shares.
+    const { 'member-changes': costly, variations: cheap } = long.bySource;
     expect(Number(costly?.work) / Number(cheap?.work)).toSatisfy((ratio) => ratio > 0.7 && ratio < 1.4);
     expect(Number(cheap?.episodes) / Number(costly?.episodes)).toBeGreaterThan(3);
   });
