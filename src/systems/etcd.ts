@@ -19,6 +19,12 @@ const CLIENT_PORT = 2379;
 
 const WAL_FILES = '/assay/data/etcd/member/wal/*.wal';
 
+/**
+ * The releases that refuse to renew a revoked lease. Later ones renew it on purpose, until the leader has applied the
+ * revocation (`FastLeaseKeepAlive`, https://github.com/etcd-io/etcd/pull/20589).
+ */
+const STRICT_RENEWALS = /^(bookworm$|trixie$|v?3\.[56]\.)/;
+
 /** The longest election timeout that etcd accepts: `maxElectionMs` in its embed/config.go. */
 const MAX_ELECTION_MS = 50_000;
 
@@ -89,13 +95,14 @@ export default defineSystem({
   name: 'etcd',
   description: 'An unmodified etcd, from its Debian package or of any release, called over its public API.',
   options: optionsSchema,
-  offers: [
+  offers: ({ release, image, bin }) => [
     ...['read', 'write', 'cas', 'append', 'txn', 'open', 'transfer'],
     ...['add', 'enqueue', 'dequeue', 'increment', 'generate'],
     ...['register', 'renew', 'unregister', 'discover'],
     ...['acquire', 'hold', 'release'],
     ...['publish', 'watch', 'compact'],
-    ...['delete', 'large-values', 'ended-leases'],
+    ...['delete', 'large-values'],
+    ...((image ?? bin) === undefined && STRICT_RENEWALS.test(release) ? ['ended-leases'] : []),
   ],
   defaultNodes: 3,
   node: {

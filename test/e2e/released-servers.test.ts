@@ -25,6 +25,14 @@ describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published relea
     expect(summaryOf(record, 'catch-up')).toContain('every node reached commit index');
   });
 
+  inTurn(it).each([NATS, ZOOKEEPER, [...ZOOKEEPER, '--basic']].map((flags) => flags.join(' ')))(
+    'deletes keys and keeps large values: %s',
+    async (flags) => {
+      const { counts } = await validRun([...flags.split(' '), '--workload', 'register:deletes=1,large=0.2'], 'none', 6);
+      expect(counts).toMatchObject({ fail: 0, info: 0 });
+    },
+  );
+
   inTurn(it)('of nats hands its leadership over', async () => {
     const { counts } = await validRun(NATS, 'transfer:interval=1s,duration=3s,rounds=2', 15);
     expect(counts.leaderChanges).toBeGreaterThan(0);

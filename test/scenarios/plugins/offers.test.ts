@@ -6,7 +6,7 @@ import { planCampaign } from '../../../src/campaign/strategies/certify/plan-camp
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { CampaignPlan } from '../../../src/results/store/campaign-record.js';
-import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findSystem } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
@@ -100,4 +100,12 @@ describe('an adapter without the offers', () => {
     const added = CATALOGUE.systems.get('etcd')?.offers.filter((offer) => !etcd.offers.includes(offer));
     expect(added).toEqual(['delete', 'large-values', 'ended-leases']);
   });
+});
+
+it.each([
+  ['3.6.4', true],
+  ['3.7.4', false],
+])('whether etcd %s must refuse a revoked lease is %s', (release, must) => {
+  const { offers } = findSystem({ system: 'etcd', systemOptions: { release } }, CATALOGUE);
+  expect(offers.includes('ended-leases')).toBe(must);
 });
