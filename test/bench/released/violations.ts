@@ -58,7 +58,9 @@ export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
   lines.sort((left, right) => left.timeUs - right.timeUs);
   return found.map((anomaly) => {
     const { kind: rule, title, place = [], story, circumstances = {}, nodes = [], fromUs = 0 } = anomaly;
-    const isEarlier = ({ timeUs }: { readonly timeUs: number }): boolean => timeUs <= provenAtUs(anomaly);
+    // Some stalls are dated at their beginning, but only the wait proves them.
+    const provenUs = Math.max(provenAtUs(anomaly), anomaly.waited?.toUs ?? 0);
+    const isEarlier = ({ timeUs }: { readonly timeUs: number }): boolean => timeUs <= provenUs;
     const text = [title, place, story, ...Object.values(circumstances)].flat().join('\n');
     const events = history.filter(isEarlier);
     const faults = events.filter((event) => event.kind === 'fault');
