@@ -7,18 +7,17 @@ import { WORKING_TREE } from './measure-program.js';
 import { type Bug, loadBugs } from './released/bug.js';
 import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
 import { type Choice, choose, USAGE } from './released/choice.js';
-import { setAsideAmong } from './released/lot.js';
+import { SET_ASIDE } from './released/lot.js';
 import { describeScore, describeTotal, episodesOf, type Score, scoreOf } from './released/score.js';
 import { flawOf } from './released/show.js';
 
 /** Measures how soon default campaigns report [bugs that production systems have released](released/README.md). */
 export default async function released(args: readonly string[]): Promise<void> {
   const all = await loadBugs();
-  const setAside = setAsideAmong(all);
   let choice: Choice;
   let results: string;
   try {
-    choice = choose(args, all, setAside);
+    choice = choose(args, all, SET_ASIDE);
     results = choice.results ?? join(WORKING_TREE, 'results', 'released', hashOfBuild(choice.checkout));
   } catch (error) {
     console.error(`${messageOf(error)}\n${USAGE}`);
@@ -29,7 +28,7 @@ export default async function released(args: readonly string[]): Promise<void> {
   if (choice.mode === 'show') return show(choice, results);
 
   const rows = await measure(choice.mode, choice, results);
-  const groups = groupBy([...rows], ([name]) => (setAside.includes(name) ? 'Bugs set aside' : 'Bugs open to tuning'));
+  const groups = groupBy([...rows], ([name]) => (SET_ASIDE.includes(name) ? 'Bugs set aside' : 'Bugs open to tuning'));
   for (const [title, group] of groups) console.log(`${title}: ${describeTotal(group.map(([, scores]) => scores))}.`);
 }
 

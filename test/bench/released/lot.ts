@@ -1,13 +1,14 @@
-import { createHash } from 'node:crypto';
-import type { Bug } from './bug.js';
-
-/** The commit on which the benchmark was begun. */
-const SALT = 'daedc3f4';
-const SIZE = 8;
-
-/** The names of the bugs on which nobody may tune the search. */
-export function setAsideAmong(bugs: readonly Pick<Bug, 'name' | 'wasKnown'>[]): string[] {
-  const hashOf = (name: string): string => createHash('sha256').update(`${SALT}${name}`).digest('hex');
-  const names = bugs.filter(({ wasKnown }) => !wasKnown).map(({ name }) => name);
-  return names.sort((left, right) => (hashOf(left) < hashOf(right) ? -1 : 1)).slice(0, SIZE);
-}
+/**
+ * The bugs on which nobody may tune the search. The lot was drawn once, among the first 26 bugs without `wasKnown`: these
+ * have the lowest SHA-256 of "daedc3f4" followed by the name.
+ */
+export const SET_ASIDE: readonly string[] = [
+  'etcd-13',
+  'etcd-4',
+  'etcd-7',
+  'etcd-raft-1',
+  'hashicorp-raft-1',
+  'hashicorp-raft-4',
+  'openraft-4',
+  'ratis-1',
+];

@@ -1,0 +1,16 @@
+import type { BugDescription } from '../bug.js';
+import { crashesIn } from './etcd-evidence.js';
+import { isWrongData } from './symptoms.js';
+
+/** A defragmentation commits changes without their index. After a crash, the server applies those entries twice. */
+export default {
+  system: 'etcd',
+  bad: '3.5.1',
+  fixed: '3.7.4',
+  firstFixed: '3.5.6',
+  source: 'https://github.com/etcd-io/etcd/pull/14733',
+  trigger: { line: /found orphaned defragmentation file/ },
+  isShownBy: (violation) =>
+    isWrongData(violation) &&
+    crashesIn(violation).findLast(({ situation }) => situation)?.situation === 'defragmentation',
+} satisfies BugDescription;
