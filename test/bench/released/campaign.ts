@@ -72,7 +72,7 @@ export async function measureCampaign(request: CampaignRequest, results: string)
 
 /** A short run fills the caches, so that no campaign pays for a build. */
 async function build({ system, release, checkout }: CampaignRequest, folder: string): Promise<void> {
-  const flags = ['--backend', 'sim', '--nemesis', 'none', '--time-limit', '1s', '--rate', '5', '--results', 'build'];
+  const flags = ['--backend', 'sim', '--nemesis', 'none', '--time-limit', '5s', '--rate', '2', '--results', 'build'];
   const { exitCode = 255, output } = await measureProgram(
     ['run', system, '--release', release, ...flags],
     folder,
