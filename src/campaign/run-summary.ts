@@ -55,6 +55,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly neverTaken?: readonly string[] | undefined;
   readonly fileOperations?: RunRecord['fileOperations'];
   readonly functions?: FunctionCoverage;
+  /** Whether Assay saw any function run. Unlike `functions`, that includes the nameless ones of a stripped program. */
+  readonly showsFunctions?: boolean;
   readonly assertions?: readonly AssertionTally[] | undefined;
   readonly cameTrue?: readonly CameTrue[];
   readonly yields?: Yields;

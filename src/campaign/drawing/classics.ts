@@ -33,6 +33,8 @@ const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
 const AT_WRITES = { ...AT_ONCE, outrunsLog: true } as const;
 const BEHIND = { lastsMs: [600, 1200], pausesMs: [100, 300], outrunsLog: true } as const;
 
+export const LATE_MESSAGES = [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]];
+
 export const CUT_OFF_LEADER = classic(
   'a cut-off leader',
   ['cut'],
@@ -106,12 +108,7 @@ export const CLASSICS: readonly Classic[] = [
   classic('held threads', ['pause'], ['program'], [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
-    ...classic(
-      'late messages',
-      ['delay'],
-      [],
-      [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]],
-    ),
+    ...classic('late messages', ['delay'], [], LATE_MESSAGES),
     prefers: 'append',
   },
   // Entries that are overwritten, and return or count as committed.

@@ -47,7 +47,10 @@ export const MANNERS: Readonly<Record<ClusterKind, Manner>> = {
   // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
   processes: { scaleFor: waitingScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
   guests: { scaleFor: guestScale, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
-  simulatedServers: { scaleFor: episodeScale, meets: (possible) => [...ofGuests(possible), 'episodes'] },
+  simulatedServers: {
+    scaleFor: episodeScale,
+    meets: (possible) => [...ofGuests(possible), 'episodes', possible.target.showsFunctions && 'functions'],
+  },
   // Servers in real time, as in Docker.
   realServers: {
     scaleFor: serverScale,

@@ -51,6 +51,8 @@ export type Need =
   | 'messages'
   /** Such a program is a server, whose runs have episodes. */
   | 'episodes'
+  /** No run has shown that Assay cannot see the functions of that server. */
+  | 'functions'
   /** The nodes are calibrated servers in real time. */
   | 'servers'
   /** No checker reads the steps of the simulated nodes, so a client must see the damage. */
@@ -114,8 +116,8 @@ export const FAMILIES: readonly Family[] = [
   { name: 'clocks',             weight: 4,   needs: [],                          schedules: CLOCKS },
   { name: 'functions',          weight: 24,  needs: ['program'],                 schedules: AT_FUNCTIONS },
   { name: 'second faults',      weight: 20,  needs: ['no-traces'],               schedules: SECOND_FAULTS },
-  { name: 'any options',        weight: 12,  needs: [],                          schedules: nemeses('built-in') },
-  { name: 'plugins',            weight: 24,  needs: [],                          schedules: nemeses('other') },
+  { name: 'any options',        weight: 12,  needs: [],                          schedules: nemesesOf('built-in') },
+  { name: 'plugins',            weight: 24,  needs: [],                          schedules: nemesesOf('other') },
   // Faults that have a run to themselves.
   { name: 'outages',            weight: 20,  needs: ['promised-service'],        schedules: OUTAGES,          isAlone: true },
   { name: 'setbacks',           weight: 70,  needs: ['successor', 'cheap-runs'], schedules: SETBACKS,         isAlone: true },
@@ -163,7 +165,8 @@ export function familiesWith(chosen: readonly ChosenNemesis[] | undefined): read
   return isScripted(chosen) ? [own] : [...FAMILIES, own];
 }
 
-function nemeses(which: 'built-in' | 'other'): Family['schedules'] {
+/** Each built-in nemesis, or each of the user's, with any options. */
+export function nemesesOf(which: 'built-in' | 'other'): Family['schedules'] {
   return ({ possible: { target } }, random) => {
     const all = usualNemeses(target.catalogue);
     const chosen = all.filter(({ name }) => isBuiltInNemesis(name, target.catalogue) === (which === 'built-in'));

@@ -39,6 +39,8 @@ export class Target {
   readonly hasOwnSpecification: boolean;
   scale: Scale;
   timing: Calibration | undefined;
+  /** False once a run has shown that Assay sees no function of the program, as in Java. */
+  showsFunctions = true;
   private areCrashesLimited: boolean | undefined;
 
   constructor(

@@ -13,9 +13,11 @@ const ADMINISTRATION = ['changeMembership', 'transferLeadership'] as const;
 /** Collects which functions of the nodes' program a run reaches. */
 export class FunctionsObserver {
   private seen: Pick<FunctionCoverage, 'functions' | 'limits'> | undefined;
+  private showsFunctions = false;
 
   readonly onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs = Number.POSITIVE_INFINITY) => {
     const functions = view.all().flatMap((each) => (each.isListed ? covered(each, firstFaultUs) : []));
+    this.showsFunctions = view.names('run').length > 0;
     const limits = [...view.limits];
     if (functions.length + limits.length > 0) this.seen = { functions, limits };
   };
@@ -25,7 +27,12 @@ export class FunctionsObserver {
     if (!this.seen) return observed;
     const lacks = ADMINISTRATION.filter((name) => system?.[name] === undefined);
     const situations = observed.situations && [...observed.situations, ...situationsIn(this.seen.functions)];
-    return { ...observed, ...(situations && { situations }), functions: { ...this.seen, durationUs, lacks } };
+    return {
+      ...observed,
+      ...(situations && { situations }),
+      functions: { ...this.seen, durationUs, lacks },
+      showsFunctions: this.showsFunctions,
+    };
   }
 }
 

@@ -26,6 +26,7 @@ export function sourceRows({ sources, fileOperations }: CampaignRecord): SourceR
 
 /** "crash-points: 7 episodes in 21.30 s, 12 new coverage points, no find, 1 scenario never tried" */
 export function describeSource({ name, episodes, wallMs, newCoverage, finds, neverTried }: SourceRow): string {
+  if (episodes === 0) return `${name}: never tried`;
   const parts = [
     `${count(episodes, 'episode')} in ${formatDuration(usFromMs(wallMs))}`,
     count(newCoverage, 'new coverage point'),

@@ -9,10 +9,11 @@ export const SOURCES_HEADING = 'Where the episodes came from';
 export function sourcesSection(sources: readonly SourceRow[] | undefined): Markup | undefined {
   if (!sources) return undefined;
   const totalMs = sources.reduce((sum, { wallMs }) => sum + wallMs, 0) || 1;
+  const timeOf = (ms: number): string => `${formatDuration(usFromMs(ms))} (${Math.round((100 * ms) / totalMs)} %)`;
   const rows = sources.map(
     ({ name, episodes, wallMs, newCoverage, finds, neverTried }) => html`<tr><th scope="row" class="nowrap">${name}</th>
 <td class="number" data-label="episodes">${grouped(episodes)}</td>
-<td class="number nowrap" data-label="time">${formatDuration(usFromMs(wallMs))} (${Math.round((100 * wallMs) / totalMs)} %)</td>
+<td class="number nowrap" data-label="time">${episodes === 0 ? '–' : timeOf(wallMs)}</td>
 <td class="number" data-label="new coverage">${grouped(newCoverage)}</td>
 <td data-label="found first">${finds.join('; ') || '–'}</td>
 <td data-label="never tried">${listed(neverTried)}</td></tr>`,

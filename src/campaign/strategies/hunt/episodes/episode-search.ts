@@ -28,6 +28,11 @@ const LAG = { least: 2, share: 0.4, most: 24 } as const;
 interface Learned {
   readonly sources: Sources;
   readonly files: CampaignRecord['fileOperations'];
+  readonly showsFunctions: boolean;
+}
+
+function learnedFrom({ sources = sumOfSources([]), fileOperations }: CampaignRecord, latest?: RunSummary): Learned {
+  return { sources, files: fileOperations, showsFunctions: latest?.showsFunctions ?? true };
 }
 
 /** Chooses the runs of a server in the simulator: the opening, and then episodes from the sources. */
@@ -47,7 +52,7 @@ export class EpisodeSearch implements Search {
   ) {
     // A run that repeats a failure is costly, so a failure teaches as soon as it is counted.
     this.avoidance = new Avoidance(hunt, record, 1, () => true);
-    this.settled = { sources: sumOfSources([record.sources]), files: record.fileOperations };
+    this.settled = learnedFrom(record);
   }
 
   isReady(number: number): boolean {
@@ -57,6 +62,7 @@ export class EpisodeSearch implements Search {
   async choose(number: number, seed: number): Promise<RunOptions> {
     const { avoidance, classics } = this;
     const sources = this.tallyBefore(number);
+    this.hunt.drawer.target.showsFunctions = this.settled.showsFunctions;
     if (number > this.opening.measuring && !this.isSurveyed) await this.survey();
     const standard = await this.opening.draw(number, seed, classics, sources.startCost);
     const { run, origins } = standard ? planOf(STANDARD, standard.run) : await this.plan(number, seed, sources);
@@ -78,7 +84,7 @@ export class EpisodeSearch implements Search {
     if (!planned) return;
     const { sources, novel } = tallyRun(record.sources, run, (episode) => planned.origins[episode - 1] as Origin);
     record.sources = sources;
-    planned.tally = { sources, files: record.fileOperations };
+    planned.tally = learnedFrom(record, run);
     this.avoidance.learn(number, run);
     if (state.reached.length < MOST_SITUATIONS)
       state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];

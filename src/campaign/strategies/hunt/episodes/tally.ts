@@ -64,11 +64,12 @@ export function tallyPlanned(before: Sources, origins: readonly Origin[]): Sourc
   return sumOfSources([{ ...before, reached: [] }, ...planned]);
 }
 
-/** The mean work of an episode of this source, or of any source if it has had none. */
+/** The mean work of an episode. That of one source begins at the mean of all, because a single episode says little. */
 export function usualWork(sources: Sources | undefined, source = ''): number {
-  const own = sources?.bySource[source];
-  const all = own?.episodes ? [own] : Object.values(sources?.bySource ?? {});
-  return all.reduce((sum, { work }) => sum + work, 0) / all.reduce((sum, { episodes }) => sum + episodes, 0) || 1;
+  const all = Object.values(sources?.bySource ?? {});
+  const ofAll = all.reduce((sum, each) => sum + each.work, 0) / all.reduce((sum, each) => sum + each.episodes, 0) || 1;
+  const { work = 0, episodes = 0 } = sources?.bySource[source] ?? {};
+  return (work + ofAll) / (episodes + 1);
 }
 
 function triedOnce(counted: Counted): Sources['tried'] {

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
-import { notPerformed } from '../../../../../src/campaign/run-summary.js';
+import { notPerformed, type RunSummary } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
 import { episodeNumbers, tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
@@ -27,6 +27,7 @@ const ETCD = {
 interface Setup extends Partial<SearchEnvironment> {
   readonly options?: Partial<SearchOptions>;
   readonly adapter?: Partial<System>;
+  readonly observed?: Partial<RunSummary>;
   readonly startWork?: number;
 }
 
@@ -37,7 +38,7 @@ const crashesOf = (runs: readonly RunOptions[]): Nemeses =>
   nemesesOf(runs).filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
 
 /** A hunt of fake runs. Membership changes cost five times as much as other episodes, and only episode 3 of run 2 reaches new code. */
-async function hunted({ options, adapter, startWork = 10, jobs = 1, ...environment }: Setup) {
+async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ...environment }: Setup) {
   const runs: RunOptions[] = [];
   const perform = (_: number, { number = 0, options: run, measures }: RunRequest) => {
     runs[number - 1] = run;
@@ -49,6 +50,7 @@ async function hunted({ options, adapter, startWork = 10, jobs = 1, ...environme
     }));
     return {
       ...(measures && { calibration: { answerMs: 7, electionMs: 400 } }),
+      ...observed,
       fileOperations: { 'rename:/data/db': { seen: 2, crashes: 1 }, 'create:/data/#.log': { seen: 1, crashes: 0 } },
       yields: { start: { work: startWork, reached: [7] }, episodes },
     };
@@ -128,6 +130,13 @@ describe('the sources of episodes', () => {
     const run = notPerformed({ title: '', keeps: 'never', options: long.runs[2] as RunOptions }, 'no start', false);
     const { tried } = tallyRun(undefined, run, () => ({ source: 'any', name: 'scenario', parts: ['part'] })).sources;
     expect(Object.keys(tried)).toEqual(['part']);
+  });
+
+  it('spend no time on pauses at functions that Assay cannot see', async () => {
+    expect(long.bySource['thread-pauses']?.episodes).toBeGreaterThan(0);
+    expect((await hunted({ runs: 5, observed: { showsFunctions: false } })).bySource).not.toHaveProperty(
+      'thread-pauses',
+    );
   });
 
   it('can be switched off', async () => {

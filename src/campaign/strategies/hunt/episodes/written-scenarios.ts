@@ -1,0 +1,84 @@
+import { LATE_MESSAGES } from '../../../drawing/classics.js';
+import { type Family, nemesesOf, schedulesOf } from '../../../drawing/families.js';
+import { CONTESTED_TERMS } from '../../../drawing/schedules/contested.js';
+import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
+import { CRASHES } from '../../../drawing/schedules/crashes.js';
+import { FAILED_WRITES } from '../../../drawing/schedules/failed-writes.js';
+import { CHANGED_LAGGARDS, RELAY_OF_FIVE, RELAYS, SETBACKS } from '../../../drawing/schedules/laggards.js';
+import { JOINS, MEETINGS, RECALLED_MEMBERS, SLOW_CHANGES } from '../../../drawing/schedules/meetings.js';
+import { BAD_NETWORKS, SPLITS } from '../../../drawing/schedules/mixing.js';
+import { once } from '../../../drawing/schedules/notation.js';
+import {
+  CHANGES_WHILE_DOWN,
+  GRACEFUL_STOPS,
+  MAINTENANCE,
+  OVERTAKEN_THREADS,
+} from '../../../drawing/schedules/operations.js';
+import { CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from '../../../drawing/schedules/races.js';
+import { changesOfLeader, successions } from '../../../drawing/schedules/successions.js';
+import { TWINS } from '../../../drawing/schedules/twins.js';
+import type { Scenario, SourceContext } from './source.js';
+
+/** Reports show its name. */
+type Group = Pick<Family, 'name' | 'needs' | 'schedules'>;
+
+const PARTIAL_LOADS = (['reads', 'none', 'updates'] as const).flatMap(changesOfLeader);
+
+const relays: Group['schedules'] = ({ possible }) =>
+  Math.max(...possible.target.sizes()) >= 5 ? [RELAY_OF_FIVE, ...RELAYS] : [...RELAYS];
+
+// biome-ignore format: a table
+const GROUPS = {
+  laggards: [
+    { name: 'faults while a node catches up',   needs: ['successor'],              schedules: SETBACKS },
+    { name: 'faults while a node joins',        needs: ['leader'],                 schedules: JOINS },
+    { name: 'a leader that has just caught up', needs: ['successor'],              schedules: relays },
+    { name: 'thread pauses while a node lags',  needs: ['successor', 'functions'], schedules: [HELD_LAGGARD] },
+  ],
+  leaders: [
+    { name: 'varied leader changes in a row',   needs: ['successor'], schedules: (_, random) => successions(random) },
+    { name: 'a failover under a partial load',  needs: ['successor'], schedules: PARTIAL_LOADS },
+    { name: 'contested elections',              needs: ['successor'], schedules: CONTESTED_TERMS },
+  ],
+  operators: [
+    { name: 'graceful stops',                   needs: [],            schedules: GRACEFUL_STOPS },
+    { name: 'maintenance during faults',        needs: [],            schedules: MAINTENANCE },
+    { name: 'requests during thread pauses',    needs: ['functions'], schedules: OVERTAKEN_THREADS },
+  ],
+  members: [
+    { name: 'changes during partitions',        needs: ['leader'],    schedules: MEETINGS },
+    { name: 'changes that apply slowly',        needs: ['leader'],    schedules: SLOW_CHANGES },
+    { name: 'restarts after a change',          needs: ['successor'], schedules: RECALLED_MEMBERS },
+    { name: 'changes while a node is cut off',  needs: ['successor'], schedules: CHANGED_LAGGARDS },
+    { name: 'changes while a node is down',     needs: ['successor'], schedules: CHANGES_WHILE_DOWN },
+  ],
+  disks: [
+    { name: 'failed writes at a busy node',     needs: ['successor'], schedules: FAILED_WRITES },
+    { name: 'crashes at random writes',         needs: [],            schedules: CRASHES },
+  ],
+  networks: [
+    { name: 'a node with slow links',           needs: [],            schedules: LATE_MESSAGES },
+    { name: 'lost and reordered messages',      needs: [],            schedules: BAD_NETWORKS },
+    { name: 'partitions of many shapes',        needs: [],            schedules: SPLITS },
+  ],
+  files:    [{ name: 'crashes at file operations', needs: [],            schedules: CRASH_POINTS }],
+  threads:  [{ name: 'pauses at many functions',   needs: ['functions'], schedules: RACES }],
+  replicas: [{ name: 'late updates of a replica',  needs: ['no-leader'], schedules: CONTESTED_REPLICAS }],
+  twins:    [{ name: 'twins in varied partitions', needs: ['twins'],     schedules: TWINS }],
+  plugins:  [{ name: 'your nemeses',               needs: [],            schedules: nemesesOf('other') }],
+} satisfies Record<string, readonly Group[]>;
+
+/** The scenarios of a topic. Its groups take turns, and so do the schedules of each. */
+export function written(topic: keyof typeof GROUPS): (context: SourceContext) => Scenario[] {
+  const groups: readonly Group[] = GROUPS[topic];
+  return (context) =>
+    groups
+      .filter(({ needs }) => needs.every(context.has))
+      .flatMap(({ name, ...group }) =>
+        schedulesOf(group, context, context.random).map((schedule, index) => ({
+          name,
+          parts: [`${name} ${index}`],
+          schedule: once(schedule),
+        })),
+      );
+}
