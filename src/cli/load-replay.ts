@@ -69,7 +69,9 @@ export async function loadReplay(
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
   const stored = optionsToRepeat(earlier);
   const loaded = withGivenOptions(archive?.relocated(stored) ?? relocated(stored, earlier), catalogue, command);
-  const repeating = earlier.options.schedule ? earlier.replay : replayCommand(stored);
+  const repeating = earlier.options.schedule
+    ? earlier.replay
+    : replayCommand(stored, catalogue.systems.get(stored.system));
   const how = loaded.flags.length > 0 ? ` with ${loaded.flags.join(' ')}` : `: ${repeating}`;
   if (!given) session.note(`Replaying ${earlier.id}${how}`);
   noteArchitecture(earlier, session);

@@ -115,7 +115,8 @@ export async function tryRun(
     let writer: RunWriter | undefined;
     try {
       const folder = again ? store.open(again.id) : createFolder(store, first.options, startedAt);
-      record = { ...record, ...folderFields(first.options, startedAt, folder) };
+      const system = environment.catalogue.systems.get(first.options.system);
+      record = { ...record, ...folderFields(first.options, system, startedAt, folder) };
       writer = new RunWriter(folder);
       folder.remove(STORY_FILE);
       held.moveTo(folder);

@@ -7,6 +7,7 @@ import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ALONE, STATUS_ALONE_MARK } from '../../results/verdict/status-alone.js';
 import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
+import { describeLimits } from '../../results/words/describe-limits.js';
 import { sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
 import { scopeOf } from './describe-options.js';
@@ -66,12 +67,13 @@ export function statementOf(campaign: CampaignRecord): string {
 
 /**
  * Lists the caveats that weaken the verdict: violations that only the nodes' status shows or that were not reproduced,
- * excused findings, warnings, and checks that judged nothing.
+ * excused findings, warnings, checks that judged nothing, and limits on logs that no run reached.
  */
 export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
   const { runs } = campaign;
   const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE_MARK)).length;
   const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;
+  const limits = campaign.verdict !== 'invalid' && describeLimits(campaign);
   return [
     ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
     ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),
@@ -79,6 +81,7 @@ export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
       ? ['An earlier version of Assay made some runs. The build and the options are those of the other runs.']
       : []),
     ...describeCampaignCaveats(caveatsOf(campaign)),
+    ...(limits ? [limits] : []),
   ];
 }
 

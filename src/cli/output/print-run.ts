@@ -20,6 +20,7 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
   session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
   const unusual = folder && readUnusual(folder);
   if (unusual) session.print(`\n${renderUnusual(unusual)}\n`);
+  if (record.options.avoids && record.facts.notTested) session.print(`Not tested: ${record.facts.notTested}`);
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
   const refused = record.facts.refusedSinceServing;
   if (refused !== undefined && hasNeverServed(record)) session.print(`The simulator refused: ${refused}`);

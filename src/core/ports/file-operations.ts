@@ -41,14 +41,24 @@ export function withoutNumbers(path: string): string {
   return path
     .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi, '#')
     .replace(/\btmp[a-z\d_]{8}\b|\btmp[a-zA-Z\d]{6}\b/g, 'tmp#')
+    .replace(/([a-z\d]+)-[a-z\d]{8,}/gi, (both, first: string) => (isCode(first) ? '#-#' : both))
     .replace(/[a-z\d]+/gi, maskedWord)
     .replace(/[,\p{Cc}]/gu, '_');
+}
+
+/** Whether it is neither a word nor a number, like `R3F`. A long word after it is random, even if it looks plain by chance. */
+function isCode(word: string): boolean {
+  return /[g-z]/i.test(word) && maskedWord(word) === '#';
 }
 
 function maskedWord(word: string): string {
   if (/^[\da-f]+$/i.test(word)) return word.length >= 6 || /\d/.test(word) ? '#' : word;
   const isPlain = /^([A-Z]+|[a-z]+|([a-z]{2,})?([A-Z][a-z]{2,})+)\d*$/.test(word);
   return isPlain ? word.replace(/\d+/, '#') : '#';
+}
+
+export function operationName(step: string, path: string, isAtStart = false): string {
+  return `${step}:${withoutNumbers(path)}${isAtStart ? AT_START : ''}`;
 }
 
 /** Whether `given` names this file. It may have numbers, lack the first folders, and have `?` for any letter. */

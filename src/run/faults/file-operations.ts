@@ -3,9 +3,9 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import {
-  AT_START,
   countedAs,
   namesOperation,
+  operationName,
   parseFileOperation,
   withoutNumbers,
 } from '../../core/ports/file-operations.js';
@@ -15,7 +15,7 @@ import type { FileOperationCounts } from '../../results/store/file-operations.js
 /** Java makes these files for its own tools. */
 const OF_RUNTIME = /^\/tmp\/hsperfdata_/;
 
-/** A program that names its files after its data has endless operations. Those beyond this number are ignored. */
+/** A program that names its files after its data has endless operations. Those beyond this number are not counted. */
 const MOST_OPERATIONS = 400;
 
 export interface FileWait {
@@ -26,14 +26,20 @@ export interface FileWait {
   readonly mayHit: (node: NodeId) => boolean;
 }
 
+interface Names {
+  readonly own: string;
+  /** The name in `counts`, which similar operations may share. Undefined if there are too many. */
+  readonly counted: string | undefined;
+}
+
 /** Returns the entry at which the fault begins, or nothing to wait on. */
-type Choice = (node: NodeId, operation: string, timeUs: Micros) => Pick<Entry, 'entry' | 'sinceUs'> | undefined;
+type Choice = (node: NodeId, names: Names, timeUs: Micros) => Pick<Entry, 'function' | 'entry' | 'sinceUs'> | undefined;
 
 /** Names and counts the file operations of a run's nodes, and lets faults wait for them. */
 export class FileOperations {
   readonly counts: FileOperationCounts = {};
   private readonly known: Set<string>;
-  private readonly names = new Map<string, string>();
+  private readonly names = new Map<string, Names>();
   /** By node: the file that its latest operation has created. */
   private readonly created = new Map<NodeId, string | undefined>();
   private readonly scratch = new Set<string>();
@@ -47,19 +53,21 @@ export class FileOperations {
 
   stepped(timeUs: Micros, node: NodeId, step: string, path: string, isStarting: boolean): void {
     if (step === 'write' || !path.startsWith('/') || OF_RUNTIME.test(path)) return;
-    const name = this.nameOf(step, path, isStarting);
-    if (this.known.size >= MOST_OPERATIONS && !this.known.has(name)) return;
-    this.known.add(name);
-    this.counts[name] ??= { seen: 0, crashes: 0 };
-    this.counts[name].seen++;
-    for (const takes of this.waiters) if (takes(node, name, timeUs)) return;
+    const names = getOrAdd(this.names, step + isStarting + path, () =>
+      this.namesOf(operationName(step, path, isStarting)),
+    );
+    const { counted } = names;
+    if (counted) {
+      this.known.add(counted);
+      this.counts[counted] ??= { seen: 0, crashes: 0 };
+      this.counts[counted].seen++;
+    }
+    for (const takes of this.waiters) if (takes(node, names, timeUs)) return;
   }
 
-  nameOf(step: string, path: string, isStarting = false): string {
-    const when = isStarting ? AT_START : '';
-    return getOrAdd(this.names, step + when + path, () =>
-      countedAs(`${step}:${withoutNumbers(path)}${when}`, [...this.known]),
-    );
+  private namesOf(own: string): Names {
+    const counted = countedAs(own, [...this.known]);
+    return { own, counted: this.known.size < MOST_OPERATIONS || this.known.has(counted) ? counted : undefined };
   }
 
   /** Call it for each step, also before the load. */
@@ -74,7 +82,7 @@ export class FileOperations {
   }
 
   crashedAt(operation: string): void {
-    const counts = this.counts[operation];
+    const counts = this.counts[operation] ?? this.counts[countedAs(operation, [...this.known])];
     if (counts) counts.crashes++;
     // The next process may remove a file that this one meant to keep.
     this.created.clear();
@@ -84,11 +92,12 @@ export class FileOperations {
   named(given: string, entry: number, wait: FileWait): Promise<Entered | undefined> {
     const sinceUs = wait.clock.nowUs();
     const entries = new Map<string, number>();
-    return this.next(wait, (node, operation) => {
-      if (!namesOperation(given, operation)) return undefined;
+    return this.next(wait, (node, names) => {
+      const operation = [names.counted, names.own].find((name) => name && namesOperation(given, name));
+      if (!operation) return undefined;
       const own = (entries.get(node + operation) ?? 0) + 1;
       entries.set(node + operation, own);
-      return own >= entry && wait.mayHit(node) ? { entry: own, sinceUs } : undefined;
+      return own >= entry && wait.mayHit(node) ? { function: operation, entry: own, sinceUs } : undefined;
     });
   }
 
@@ -96,12 +105,12 @@ export class FileOperations {
   next({ clock, end }: FileWait, choose: Choice): Promise<Entered | undefined> {
     const beganUs = clock.nowUs();
     return new Promise((resolve) => {
-      const waiter = (node: NodeId, operation: string, timeUs: Micros): boolean => {
+      const waiter = (node: NodeId, names: Names, timeUs: Micros): boolean => {
         // In a replay, the events of the first microsecond may come in another order.
-        const chosen = timeUs > beganUs && choose(node, operation, timeUs);
+        const chosen = timeUs > beganUs && choose(node, names, timeUs);
         if (!chosen) return false;
         this.waiters.delete(waiter);
-        clock.setTimer(1, () => resolve({ node, function: operation, ...chosen, thread: 0, release: () => {} }));
+        clock.setTimer(1, () => resolve({ node, ...chosen, thread: 0, release: () => {} }));
         return true;
       };
       const giveUp = (): void => void (this.waiters.delete(waiter) && resolve(undefined));

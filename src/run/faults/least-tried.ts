@@ -37,7 +37,8 @@ export class LeastTried {
     const come = new Set<string>();
     const latestUs = new Map<string, Micros>();
     let lead = 0;
-    const entered = await this.files.next(wait, (node, operation, timeUs) => {
+    const entered = await this.files.next(wait, (node, { counted: operation }, timeUs) => {
+      if (!operation) return undefined;
       const beforeUs = latestUs.get(node + operation) ?? beganUs;
       latestUs.set(node + operation, timeUs);
       if (!isWanted(operation) || !wait.mayHit(node) || beforeUs === timeUs) return undefined;
@@ -52,7 +53,11 @@ export class LeastTried {
       if (timeUs - beganUs < (patienceUs * lead) / (lead + 1)) return undefined;
       this.tries.set(operation, (this.tries.get(operation) ?? 0) + 1);
       // A schedule waits only from the one before, so that it needs no earlier load.
-      return { entry: 1, sinceUs: beforeUs === beganUs ? beganUs : Math.floor((beforeUs + timeUs) / 2) };
+      return {
+        function: operation,
+        entry: 1,
+        sinceUs: beforeUs === beganUs ? beganUs : Math.floor((beforeUs + timeUs) / 2),
+      };
     });
     if (lead > 0) for (const each of this.known) if (!come.has(each)) absent.add(each);
     return entered;

@@ -1,15 +1,16 @@
 import { serviceOf } from '../../checkers/liveness/availability.js';
+import { operationName } from '../../core/ports/file-operations.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
 import type { RunContext } from '../run-context.js';
 
 /** Gives the cues that come from the nodes. Watching these costs time, so it is done only for a nemesis that waits. */
-export function addNodeCues({ plan, hooks, cues, commands, files, avoided }: RunContext): void {
+export function addNodeCues({ plan, hooks, cues, commands, avoided }: RunContext): void {
   const awaits = (...some: readonly Cue[]): boolean => plan.nemeses.some(({ cue }) => cue && some.includes(cue));
   if (awaits('message', 'join', ...DISK_CUES)) hooks.add({ onSend: (_, link, sent) => cues.sent(link, sent) });
   if (awaits(...DISK_CUES))
     hooks.add({
       onDiskStep: (_, node, step, path, isStarting) => {
-        if (!plan.options.avoids || !avoided.hasOperation(files.nameOf(step, path, isStarting)))
+        if (!plan.options.avoids || !avoided.hasOperation(operationName(step, path, isStarting)))
           cues.stepped(node, step, path);
       },
     });

@@ -1,5 +1,6 @@
 import { hasMetFaults } from '../../checkers/evidence/evidence.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Audit } from '../audit/audit.js';
 import { episodeLimit } from '../faults/episode-limit.js';
 import { Episodes } from '../faults/episodes.js';
@@ -152,9 +153,11 @@ function playEpisodes(
   run.progress.steps = episodes.progress;
   run.hooks.add({
     recordFields: () => ({ episodeStartsUs: episodes.startsUs }),
-    playedOptions: () => ({
-      nemeses: plan.options.nemeses.filter((each) => !episodes.leftOut.some(({ spec }) => spec === each)),
-    }),
+    playedOptions: () => {
+      const played = plan.options.nemeses.filter((each) => !episodes.leftOut.some(({ spec }) => spec === each));
+      const awaitsFiles = played.some(({ options }) => isFileOperation(options.at));
+      return { nemeses: played, triedFiles: awaitsFiles ? plan.options.triedFiles : undefined };
+    },
   });
   return episodes.run();
 }

@@ -1,6 +1,8 @@
+import { areGuests } from '../../core/contracts/node-traits.js';
 import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { describePlace } from '../../core/ports/places.js';
 import { isHolding, isOfAudit, type PlannedNemesis } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
 
@@ -15,7 +17,7 @@ export function omissionsOf(plan: RunPlan, spared?: string): Record<string, stri
   return Object.fromEntries(lists.flatMap(([fact, items]) => (items.length > 0 ? [[fact, items.join('; ')]] : [])));
 }
 
-function untested({ leftOut, system, workload }: RunPlan): string[] {
+function untested({ leftOut, system, workload, options: { avoids = [] }, traits }: RunPlan): string[] {
   const notOffered = workload.uses?.filter((f) => !system.offers.includes(f)) ?? [];
   return [
     ...untestedWithoutStatus(system),
@@ -23,6 +25,7 @@ function untested({ leftOut, system, workload }: RunPlan): string[] {
       ? [`the test commands (pass --workload ${TEST_COMMANDS})`]
       : []),
     ...leftOut.map(({ nemesis, kind, reason }) => `${nemesis} without ${kind} (${reason})`),
+    ...(areGuests(system, traits) ? avoids : []).map((place) => `${describePlace(place)} (left out by --avoid)`),
     ...notOffered.map((f) => `${workload.name} without ${f} (the client of ${system.name} does not offer it)`),
   ];
 }
@@ -41,6 +44,9 @@ function unusedOptions(plan: RunPlan): string[] {
     ...nemeses.flatMap(({ nemesis, options: parsed, spec }) =>
       unused(`nemesis ${nemesis.name}`, nemesis, parsed, spec.options),
     ),
+    ...(options.avoids && !areGuests(system, plan.traits)
+      ? ['--avoid (it applies only to programs in the simulator)']
+      : []),
     ...slowWithoutCrash(nemeses.filter(isOfAudit)).map(
       ({ nemesis, episode }) =>
         `nemesis ${nemesis.name} after episode ${episode} (it slows disks only before a crash: add kill or power with after=episode)`,

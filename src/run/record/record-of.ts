@@ -18,7 +18,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
   const { system, systemOptions, traits } = plan;
   const options = playedOptions(run);
   const verdict = verdictOf(checks, error);
-  const { id, replay } = folderFields(options, startedAt, run.folder);
+  const { id, replay } = folderFields(options, run.plan.system, startedAt, run.folder);
   const counts = countsOf(run);
   const record: RunRecord = {
     format: 1,

@@ -5,10 +5,10 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { NEWER_DEFAULTS } from '../plan/newer-defaults.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
-export function replayCommand(options: RunOptions): string {
+export function replayCommand(options: RunOptions, system?: Pick<System, 'options'>): string {
   const off = NEWER_DEFAULTS.filter((name) => options[name] === false).map(flagName);
   const tried = Object.entries(options.triedFiles ?? {}).map(([name, crashes]) => `${name}=${crashes}`);
-  return commandLine('run', options, [
+  const flags: Flag[] = [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
     ['workload', withOptions(options.workload, options.workloadOptions)],
@@ -30,7 +30,12 @@ export function replayCommand(options: RunOptions): string {
     ['check-budget', `${options.checkBudgetMs}ms`],
     ...(off.length > 0 ? [['turn-off', off.join()] satisfies Flag] : []),
     ['seed', String(options.seed)],
-  ]);
+  ];
+  return commandLine(
+    'run',
+    options,
+    flags.map(([name, ...value]): Flag => [ownFlagName(name, system), ...value]),
+  );
 }
 
 /** The command that repeats a run with a schedule, which does not fit on a command line. */

@@ -1,3 +1,4 @@
+import type { System } from '../../core/contracts/system.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { SCHEDULE_FILE, scheduleText } from '../../results/store/schedule-file.js';
@@ -23,11 +24,14 @@ export function writeSchedule(folder: RunFolder, options: RunOptions): void {
 /** The fields of a run's record that depend on its folder. */
 export function folderFields(
   options: RunOptions,
+  system: System | undefined,
   startedAt: Date,
   folder?: RunFolder,
 ): Pick<RunRecord, 'id' | 'replay'> {
   return {
     id: folder?.id ?? runName(options, startedAt),
-    replay: options.schedule ? replayFileCommand(folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE) : replayCommand(options),
+    replay: options.schedule
+      ? replayFileCommand(folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE)
+      : replayCommand(options, system),
   };
 }

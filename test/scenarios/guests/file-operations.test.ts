@@ -6,6 +6,8 @@ import { drawNemesis } from '../../../src/campaign/drawing/schedules/notation.js
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { culpritOf, triggersOf, triggersOfKnown } from '../../../src/campaign/strategies/hunt/causes.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import { printRun } from '../../../src/cli/output/print-run.js';
+import type { Session } from '../../../src/cli/session.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { isFileOperation, withoutNumbers } from '../../../src/core/ports/file-operations.js';
@@ -15,6 +17,7 @@ import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { countTriggers } from '../../../src/results/verdict/triggers.js';
 import { describeLimits } from '../../../src/results/words/describe-limits.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { omissionsOf } from '../../../src/run/plan/omissions.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { inTurn } from '../../support/turns.js';
@@ -57,6 +60,7 @@ it.each([
   ['snap/db', 'snap/db'],
   ['segment17/index3', 'segment#/index#'],
   ['S-R3F-yrzKKRBu/.tmpAbCdEf', 'S-#-#/.tmp#'],
+  ['S-R3F-Eisvutg7/n1-snapshot/0017-manifest', 'S-#-#/n#-snapshot/#-manifest'],
   ['tmpab_cdefg', 'tmp#'],
   ['123e4567-abcd-12d3-a456-426614174000/abcdefab', '#/#'],
 ])('the file %s counts as %s', (path, name) => {
@@ -123,6 +127,26 @@ it('a run crashes first at the operation that earlier runs have tried least', as
   expect(replay).toMatch(/--tried-files \S*rename:\/assay\/data\/snapshot=0/);
 });
 
+it('a fault finds a named file although it counts among random names', async () => {
+  const name = 'sync:/assay/data/???';
+  const { fileOperations } = await play('correct', `kill:at=sync:log,rounds=1,${QUICK}`, { triedFiles: { [name]: 0 } });
+  expect(fileOperations?.[name]?.crashes).toBe(1);
+});
+
+it.each([
+  ['kill:episode=1', false],
+  ['kill:episode=1,at=any-file', true],
+])('a run of %s repeats, and keeps the counts of earlier runs for that: %s', async (nemesis, isKept) => {
+  const record = await play('correct', `${nemesis},${QUICK}`, { triedFiles: { 'sync:/assay/data/???': 3 } });
+  expect(record.replay.includes('--tried-files')).toBe(isKept);
+  expect((await performTrial(record.options, environment)).streamHash).toBe(record.streamHash ?? expect.unreachable());
+});
+
+it('a run that cannot avoid a place says so', async () => {
+  const facts = omissionsOf(await planRun(optionsOf('raft', 'kill', { avoids: ['lost:log'] }), catalogue));
+  expect(facts).toEqual({ notUsed: expect.stringContaining('--avoid') });
+});
+
 it('a crash at a named operation of the recovery shows a bug there, and its story says where', async () => {
   const restart = `kill:after=calm,${QUICK}`;
   expect(firstFailureOf(await play('bad-recovery', restart))).toBeUndefined();
@@ -141,6 +165,9 @@ it.each([
   const { checks } = await play(bug, `${nemesis},cue=ack,${QUICK}`);
   expect(countTriggers(checks.flatMap(({ anomalies }) => anomalies)).places?.[0]).toBe(place);
   const avoiding = await play(bug, `${nemesis},cue=ack,${QUICK}`, { avoids: [place] });
+  const lines: string[] = [];
+  printRun(avoiding, undefined, { print: (line: string): void => void lines.push(line) } as Session);
+  expect(lines.join('\n')).toMatch(/Not tested: .* to \/assay\/data\/\w+ \(left out by --avoid\)/);
   expect(firstFailureOf(avoiding)).toBeUndefined();
   expect(avoiding.counts.faults.power?.confirmed).toBeGreaterThan(1);
   expect(firstFailureOf(await play(bug, `${nemesis},cue=ack,${QUICK}`, { avoids: [`${place}.other`] }))).toBeDefined();

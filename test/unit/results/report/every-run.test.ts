@@ -184,6 +184,13 @@ it('a violation that did not occur again is said to be one in every report', asy
   expect(renderVerdict({ ...run, reproduced: true })).toContain('This happened again with the same seed.');
 });
 
+it('a certificate says if no log was rotated', async () => {
+  const campaign = { ...certification(), fileOperations: { 'sync:/data/log': { seen: 9, crashes: 1 } } };
+  const { store, folder } = stored(campaign);
+  const certificate = await issueCertificate(folder, campaign, store.path);
+  expect(certificate?.caveats).toContainEqual(expect.stringMatching(/no log rotation .* smaller limits/));
+});
+
 describe('a hunt', () => {
   it('has a page that opens at its failures, and a failure with the story in JUnit', () => {
     const hunt = sampleHunt(samples.invalid);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
 import { certifyCommand } from '../../../../src/campaign/strategies/certify/certify-command.js';
 import { type RunOptions, runOptionsSchema } from '../../../../src/results/store/run-record.js';
 import { NEWER_DEFAULTS, switched } from '../../../../src/run/plan/newer-defaults.js';
@@ -52,6 +53,12 @@ describe('replayCommand', () => {
     expect(others.sort()).toEqual([...derived, 'schedule'].sort());
     for (const [name, value] of Object.entries(optional))
       expect(replayCommand({ ...options, [name]: value }), name).not.toBe(replayCommand(options));
+  });
+
+  it("does not give one of Assay's flags to a system with an option of that name", () => {
+    const system = { options: z.object({ avoid: z.string() }) };
+    const command = replayCommand({ ...options, avoids: ['lost:/log'], systemOptions: { avoid: 'n2' } }, system);
+    expect(command).toMatch(/ --assay-avoid lost:\/log .* --avoid n2$/);
   });
 
   it('has --nemesis none for a run without faults', () => {
