@@ -8,6 +8,10 @@ const CASES: readonly (readonly [order: string, expected: string])[] = [
   ['', ''],
   ['exit 0\nbye', ''],
   ['exit 143\nbye', ''],
+  ['exit 143\nhalf a message', ''],
+  // The codes with which wrapper scripts end.
+  ['exit 130\nbye', 'shutdown'],
+  ['exit 137\nbye', 'shutdown'],
   ['exit 1\nhttp: Server closed', 'shutdown'],
   ['exit 2\npanic: close of closed channel\n\ngoroutine 1 [running]:\nmain.stop()', 'crash'],
   ['abort\nstopping', 'crash'],

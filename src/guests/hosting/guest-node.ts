@@ -407,11 +407,12 @@ export class GuestNode extends SimNode {
     }
     const { failingCall } = this.disk;
     const hasMetError = this.situation().sinceFailedCallUs !== undefined;
-    this.outputs?.stdout.finish();
+    const { isStopping } = this.situation();
+    // The signal may have cut off a message, as a kill does.
+    if (!isStopping || this.logsStdout) this.outputs?.stdout.finish();
     this.outputs?.stderr.finish();
     const code = ending.kind === 'exited' ? ending.code : undefined;
     let excuse: Excuse | undefined;
-    const { isStopping } = this.situation();
     if (isStopping ? isCleanStop(ending) : this.restarts.isDone(code)) this.kill();
     else ({ excuse } = this.crashes.ended(ending, () => this.kill(), this.restarts.situationOf(code)));
     if (failingCall && hasMetError && excuse === 'bad-disk') failingCall.hasStoppedNode = true;

@@ -19,6 +19,7 @@ function obey(hex) {
     // The order says how to react.
   }
   writeSync(2, lines.join('\n'));
+  if (lines[0] === 'half a message') writeSync(1, '{"answ');
   if (end.startsWith('exit ')) process.exit(Number(end.slice('exit '.length)));
   // Node's own `abort` prints a stack first.
   if (end === 'abort') return face === 'sandbox' ? process.abort() : process.kill(process.pid, 'SIGABRT');
