@@ -1,3 +1,4 @@
+import { flawOfMaintenance } from '../core/contracts/adapter/maintenance.js';
 import type { System } from '../core/contracts/system.js';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -9,7 +10,10 @@ import type { LeaderPorts } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 import { within } from './within.js';
 
-export function maintenanceAbility({ name, maintenanceActions: actions }: System): Ability {
+export function maintenanceAbility(system: System): Ability {
+  const { name, maintenanceActions: actions } = system;
+  const flaw = flawOfMaintenance(system);
+  if (flaw) return unable(flaw);
   return actions?.length ? { able: true, actions } : unable(`the adapter of ${name} names no \`maintenanceActions\``);
 }
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { milderThan, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
 import { evidence } from '../../../src/checkers/evidence/evidence.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import { completeSystem, misplacedFields } from '../../../src/core/contracts/adapter/complete-system.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { FaultEvent } from '../../../src/core/history/events.js';
 import { nodeIds } from '../../../src/core/kernel/ids.js';
@@ -91,6 +92,15 @@ describe('maintenance', () => {
   it('is refused without such an action', async () => {
     await expect(runWith('maintenance')).rejects.toThrow('names no `maintenanceActions`');
     await expect(runWith('maintenance:action=reload', declining)).rejects.toThrow('no maintenance action "reload"');
+  });
+
+  it.each([
+    [{ maintenanceActions: ['vacuum'] }, 'needs the function `runMaintenance`'],
+    [{ maintenanceActions: { vacuum: '/vacuum' }, runMaintenance: true }, 'must be a list of strings'],
+  ])('is left out for an adapter with its own fields %j', async (fields, flaw) => {
+    const system = completeSystem({ ...raft, ...fields });
+    expect(misplacedFields(system)).toEqual([expect.stringContaining(flaw)]);
+    await expect(runWith('maintenance', system)).rejects.toThrow(flaw);
   });
 
   it('is not among the nemeses whose evidence a certification needs', () => {

@@ -14,6 +14,7 @@ import { completeNode } from './complete-node.js';
 import type { WrittenWeaknesses } from './definition.js';
 import { CONSISTENCIES, DERIVED, GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
 import { resemblesConsistency, withoutGroups } from './groups.js';
+import { ignoredMaintenance } from './maintenance.js';
 
 const REQUIRED = ['name', 'node'];
 const REQUIRED_OF_CLIENT = ['offers', 'client'];
@@ -107,7 +108,7 @@ export function misplacedFields(system: System): string[] {
     if (name !== 'consistency' || !resemblesConsistency(Reflect.get(system, name))) return [];
     return `Assay ignores \`consistency\`. Set it only once, in the call to \`defineSystem\`, to one of ${CONSISTENCIES.join(', ')}.`;
   });
-  return [...misplaced, ...ignoredCompanions(system), ...ignoredByzantine(system)];
+  return [...misplaced, ...ignoredCompanions(system), ...ignoredByzantine(system), ...ignoredMaintenance(system)];
 }
 
 function requireConsistent(system: System, place: Place): void {
@@ -122,10 +123,6 @@ function requireConsistent(system: System, place: Place): void {
   const asker = (['transferLeadership', 'changeMembership'] as const).find((name) => system[name]);
   if (asker && system.lacksStatus) {
     throw place.error(`has \`${asker}\`, but no \`status\``, 'Add `status`: Assay needs it to find the leader.');
-  }
-  if (system.maintenanceActions?.length && !system.runMaintenance) {
-    const wayOut = 'Add that function, or list it in the `answers` of the client program.';
-    throw place.error('has `maintenanceActions`, but no `runMaintenance`', wayOut);
   }
   requireVariedOptions(system, place);
 }

@@ -123,8 +123,9 @@ export const GROUPS = {
     afterStart: CODE,
     transferLeadership: CODE,
     changeMembership: CODE,
-    maintenanceActions: { ...value(TEXTS), mayBeOwn: true },
-    runMaintenance: { ...CODE, mayBeOwn: true },
+    // `maintenance.ts` checks these two.
+    maintenanceActions: { ...value(TEXTS), schema: z.unknown(), mayBeOwn: true },
+    runMaintenance: { ...CODE, schema: z.unknown(), mayBeOwn: true },
     slowApply: CODE,
     returnsEmpty: value(FLAG),
     leastMembers: value(SIZE),
