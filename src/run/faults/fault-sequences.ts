@@ -241,7 +241,8 @@ export class FaultSequences {
         played.some((step) => step.changesMembers && !step.waitsForEnd) && lasting.every((step) => step.kills);
       if ((await this.until(() => isHealed, isChange ? CHANGE_MS : recoveryMs + startTimeoutMs / 4)) || signal.aborted)
         return;
-      note('a node does not come back under the faults with until=end, so these end early');
+      const trouble = isChange ? 'a change of members does not finish' : 'a node does not come back';
+      note(`${trouble} under the faults with until=end, so these end early`);
       for (const step of lasting) step.mayEnd = true;
       await Promise.all(lasting.map(({ healed }) => healed));
       if (victim === undefined || isHealed || isChange) return;

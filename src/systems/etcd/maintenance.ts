@@ -7,6 +7,9 @@ export const MAINTENANCE_ACTIONS = ['defragment', 'snapshot'] as const;
 
 const TIMEOUT_MS = 5000;
 
+/** A backup is read only so long, because a member with a damaged database may send one without end. */
+const DOWNLOAD_MS = 20;
+
 export async function runMaintenance(requests: Requests, node: NodeId, action: string): Promise<ProbeResult> {
   // A removed member keeps running for a second, but closes its database. A user's adapter may name the members otherwise.
   const names = (await listMembers(requests, node)).map(({ name }) => name);
@@ -17,6 +20,7 @@ export async function runMaintenance(requests: Requests, node: NodeId, action: s
     path: `/v3/maintenance/${action}`,
     body: {},
     timeoutMs: TIMEOUT_MS,
+    ...(action === 'snapshot' && { collectMs: DOWNLOAD_MS }),
   });
   if (reply.kind !== 'answered') return { confirmed: false, detail: reply.error };
   const confirmed = reply.status === 200;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Requests } from '../../../src/core/ports/requests.js';
+import { runMaintenance } from '../../../src/systems/etcd/maintenance.js';
 import { CLUSTER_FILE, changeMembers } from '../../../src/systems/etcd/membership.js';
 
 const url = (node: string) => `http://${node}:2380`;
@@ -79,4 +80,14 @@ describe("changes of etcd's members", () => {
       detail: 'n1 refused to remove n2: etcdserver: unhealthy cluster',
     });
   });
+});
+
+it("etcd's maintenance does not wait for the end of a backup", async () => {
+  const requests: Requests = {
+    request: async (_, { path, collectMs }) =>
+      path.endsWith('/snapshot') && collectMs === undefined
+        ? { kind: 'lost', error: 'the answer has no end' }
+        : { kind: 'answered', status: 200, body: { members: [{ ID: '1', name: 'n1', peerURLs: [] }] } },
+  };
+  expect(await runMaintenance(requests, 'n1', 'snapshot')).toMatchObject({ confirmed: true });
 });

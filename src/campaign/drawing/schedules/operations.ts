@@ -1,16 +1,13 @@
+import { ANY_FILE } from '../../../core/ports/file-operations.js';
+import { CUT_OFF as FALLS_BEHIND } from './laggards.js';
 import { CUT_OFF } from './mixing.js';
-import { type DirectedSchedule, kill, maintenance, membership, partition, power, stall, times } from './notation.js';
+import { type DirectedSchedule, kill, maintenance, membership, power, stall, times } from './notation.js';
 
 // What operators do to a cluster. In a sequence, `one` names the node that led at first, unless that is away.
 
 const BRIEFLY = { lastsMs: [20, 400], pausesMs: [20, 300] } as const;
 const AT_ONCE = { lastsMs: [1, 20], pausesMs: [1, 2] } as const;
 const TERM = { signal: 'term' } as const;
-
-const FALLS_BEHIND = partition(
-  { shape: 'isolate-one', after: 'calm', until: 'served' },
-  { lastsMs: [400, 1500], pausesMs: [100, 600], outrunsLog: true, mayStick: true },
-);
 
 const RARE_HOLDS = stall({ at: 'rare', rounds: '10' }, { lastsMs: [150, 400], pausesMs: [1, 2] });
 
@@ -33,9 +30,15 @@ export const MAINTENANCE: readonly DirectedSchedule[] = [
   ]),
 ];
 
-/** An operator's request overtakes a paused thread, such as the one that installs a snapshot. */
+/** An operator's request overtakes a busy or paused thread, such as the one that installs a snapshot. */
 export const OVERTAKEN_THREADS: readonly DirectedSchedule[] = [
-  ...times(3, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
+  // The restart shows whether the two have replaced each other's files.
+  ...times(3, [
+    FALLS_BEHIND,
+    maintenance({ action: 'all', after: 'heal', at: ANY_FILE }, AT_ONCE),
+    kill({ target: 'one', after: 'heal' }, BRIEFLY),
+  ]),
+  ...times(2, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
   [
     stall({ at: 'any', rounds: '10' }, { lastsMs: [50, 150], pausesMs: [10, 10] }),
     maintenance({ cue: 'stall', rounds: '10' }, AT_ONCE),
