@@ -283,6 +283,12 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options }) =>
       options.nemeses.some(({ options: own }) => own.after === 'episode' && Number(own.episode) > 1),
   },
+  {
+    revision: 17,
+    what: 'how long a membership change waits while a node is down',
+    affects: ({ options: { nemeses } }) =>
+      nemeses.some(({ name }) => name === 'membership') && nemeses.some(({ options }) => options.until === 'end'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
