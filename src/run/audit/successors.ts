@@ -79,7 +79,7 @@ export class Successors {
 
   /** Keeps asking the candidates, so that a request meets a leader in its first moment. */
   private async untilElected({ candidates, leader, untilUs }: Election): Promise<NodeId | undefined> {
-    const { cluster, random, load, signal } = this.context;
+    const { cluster, random, signal } = this.context;
     const { clock } = cluster;
     const fromUs = clock.nowUs();
     const updates = random.chance(PROBES.ofUpdates);
@@ -91,7 +91,7 @@ export class Successors {
       const [elected, nodes] = [leader(), candidates()];
       if (elected !== undefined) return elected;
       const node = nodes[made % nodes.length];
-      if (node === undefined || nowUs < dueUs || outstanding >= PROBES.most || load().isThrottled) continue;
+      if (node === undefined || nowUs < dueUs || outstanding >= PROBES.most) continue;
       dueUs = nowUs + Math.max(PROBES.leastUs, PROBES.share * (nowUs - fromUs));
       made++;
       outstanding++;

@@ -43,3 +43,18 @@ inTurn(it)(
     expect((await played(recorder.scheduled(record.options, { rule: 'any', checker: 'any' }))).events).toEqual(events);
   },
 );
+
+inTurn(it)('a succession keeps the requests that are to meet a leader in its first moment', async () => {
+  const step = { until: 'next', duration: '1ms', interval: '1ms', episode: '1' };
+  const nemeses = [
+    { name: 'kill', options: { ...step, target: 'majority', after: 'calm' } },
+    { name: 'partition', options: { ...step, shape: 'leader-minority', after: 'leader' } },
+  ];
+  const { events } = await played({ ...RUN, nemeses, audits: true });
+  const killUs = events.find(({ kind }) => kind === 'fault')?.timeUs ?? 0;
+  const asked = events.filter(({ kind, timeUs }) => kind === 'invoke' && timeUs > killUs + 20_000);
+  // Five may be outstanding, and they are 30 ms apart. A thinned load would leave more than 50 ms after the fourth.
+  const gapsUs = asked.slice(1, 5).map(({ timeUs }, place) => timeUs - (asked[place]?.timeUs ?? 0));
+  expect(gapsUs).toHaveLength(4);
+  expect(Math.max(...gapsUs)).toBeLessThan(45_000);
+});
