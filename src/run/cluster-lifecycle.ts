@@ -14,9 +14,7 @@ import { nodesOf } from '../core/ports/faults.js';
 import { awaitedFunctions, awaitsFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
-import type { RunPlan } from './plan/plan-run.js';
-import { plannedKinds } from './plan/plan-run.js';
-import { scheduledFaults } from './plan/plan-schedule.js';
+import { plannedKinds, upgradesOf } from './plan/plan-run.js';
 import { keepsOlderLinux, keepsOldPace, predatesRevision16, predatesSdkTools } from './record/corrections.js';
 import type { RunContext } from './run-context.js';
 
@@ -160,12 +158,4 @@ function clusterResults(run: RunContext): Optional<ClusterResults> {
     onCrash: run.hooks.listener('onCrash'),
     onSdk: run.hooks.listener('onSdk'),
   };
-}
-
-/** The options that the run's upgrades change. */
-export function upgradesOf(plan: RunPlan): NonNullable<ClusterOptions['upgrades']> {
-  return [
-    ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
-    ...scheduledFaults(plan.options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
-  ];
 }

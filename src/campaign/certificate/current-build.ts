@@ -9,8 +9,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { fileOf, originOf } from '../../run/catalogue/plugin-files.js';
-import { upgradesOf } from '../../run/cluster-lifecycle.js';
-import { planRun } from '../../run/plan/plan-run.js';
+import { planRun, upgradesOf } from '../../run/plan/plan-run.js';
 import { assayVersion } from '../../run/record/versions.js';
 
 interface Certified extends Pick<RunOptions, 'system' | 'systemOptions'> {

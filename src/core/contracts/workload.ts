@@ -111,7 +111,7 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
    * Further values of `f` that the workload uses if the system offers them, and otherwise leaves out. Default: none.
    */
   readonly uses?: readonly string[];
-  /** Default: none. */
+  /** The parts that campaigns turn on for a system that offers them. Default: none. */
   readonly ifOffered?: readonly WorkloadPart[];
   /** Called once for each run. */
   create(context: WorkloadContext<z.output<Schema>>): WorkloadRun;

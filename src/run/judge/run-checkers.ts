@@ -156,7 +156,7 @@ export function createWorkload(plan: RunPlan, random: Random): WorkloadRun {
       random,
       concurrency: options.concurrency,
       nodes: runNodes(options),
-      offers: system.offers,
+      offers: plan.offers,
       mostValueBytes: system.mostValueBytes?.(systemOptions),
       promise: promiseOf(system, systemOptions),
       isolation: isolationOf(system, systemOptions),

@@ -18,6 +18,12 @@ export function drawOffered(workload: Workload, system: System, random: Random):
   return offeredOptions(workload, system, ({ offer, share = 1 }) => random.fork(offer).chance(share));
 }
 
+/** The system's offers, without the optional parts of the workload that one of its other versions lacks. */
+export function sharedOffers(workload: Workload, system: System, versions: readonly System[]): string[] {
+  const lacking = partsOf(workload).filter(({ offer }) => versions.some(({ offers }) => !offers.includes(offer)));
+  return system.offers.filter((offer) => !lacking.some((part) => part.offer === offer));
+}
+
 const ADVICE = "to the adapter's `offers`";
 
 /** What a campaign would also test if a user's adapter offered it. */

@@ -33,7 +33,7 @@ function untested({ leftOut, system, workload, options: { avoids = [] }, traits 
 /** The options that were given but have no effect in this run, each with the reason. */
 function unusedOptions(plan: RunPlan): string[] {
   const { options, system, workload, nemeses } = plan;
-  const run = { backend: plan.backend.name, traits: plan.traits, offers: system.offers };
+  const run = { backend: plan.backend.name, traits: plan.traits, offers: plan.offers };
   const unused = (owner: string, plugin: Ignores<object>, parsed: object, given: object): string[] =>
     Object.entries(plugin.ignores?.(parsed, run) ?? {}).flatMap(([name, reason]) =>
       reason && name in given ? [`option "${name}" of ${owner} (${reason})`] : [],

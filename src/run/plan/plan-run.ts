@@ -2,10 +2,11 @@ import type { Backend } from '../../backends/cluster.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
-import { withImpliedOptions } from '../../core/contracts/program-options.js';
+import { withChanges, withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { Workload } from '../../core/contracts/workload.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -22,11 +23,12 @@ import {
 } from '../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
-import { fileOf, isBuiltInFile } from '../catalogue/plugin-files.js';
+import { fileOf, isBuiltInFile, systemWith } from '../catalogue/plugin-files.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
 import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
+import { sharedOffers } from './offers.js';
 import { isOfAudit, type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
@@ -40,6 +42,8 @@ export interface RunPlan {
   readonly traits: BackendTraits;
   readonly system: System;
   readonly systemOptions: Record<string, unknown>;
+  /** The system's offers that the workload may use in this run. */
+  readonly offers: readonly string[];
   readonly workload: Workload;
   readonly workloadOptions: Record<string, unknown>;
   readonly nemeses: readonly PlannedNemesis[];
@@ -53,7 +57,8 @@ export interface RunPlan {
  * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
  */
 export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
-  const schema = find('system', given.system, catalogue.systems).options;
+  const adapter = find('system', given.system, catalogue.systems);
+  const schema = adapter.options;
   const options = { ...given, systemOptions: withImpliedOptions(schema, given.systemOptions, originOfOptions(given)) };
   const system = findSystem(options, catalogue);
   requireFlat(system);
@@ -100,6 +105,9 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   const hasDefaults = options.nemeses.some(({ ifPossible }) => ifPossible);
   const { mostFaulty = hasDefaults ? mostFaultyFor(system, systemOptions, options.nodes) : undefined } = options;
+  const upgraded = upgradesOf({ nemeses, options }).map((changes) =>
+    systemWith(adapter, withChanges(schema, systemOptions, changes)),
+  );
   return {
     options: {
       ...withNewerDefaults(asked, areGuests(system, traits)),
@@ -119,11 +127,20 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
     traits,
     system: standIn ?? system,
     systemOptions,
+    offers: sharedOffers(workload, system, upgraded),
     workload,
     workloadOptions,
     nemeses,
     leftOut: planned.flatMap(leftOutOf),
   };
+}
+
+/** The options that the run's upgrades change. */
+export function upgradesOf({ nemeses, options }: Pick<RunPlan, 'nemeses' | 'options'>): OptionValues[] {
+  return [
+    ...nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
+    ...scheduledFaults(options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
+  ];
 }
 
 /** The kinds of fault that the run may inject. */
