@@ -215,7 +215,7 @@ export const runOptionsSchema = z.object({
   /**
    * Whether a lean run of guests leaves out requests that tell little: operations early in an outage, new connections, and
    * polls of nodes whose role stays the same. Older runs and schedules have other events. Default: true, except with a
-   * schedule.
+   * schedule or with bare quorums.
    */
   sparesRequests: z.boolean().optional(),
   /**

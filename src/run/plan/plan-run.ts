@@ -29,7 +29,14 @@ import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
 import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
 import { sharedOffers } from './offers.js';
-import { isOfAudit, type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
+import {
+  isOfAudit,
+  type LeftOut,
+  leavesBareQuorum,
+  leftOutOf,
+  type PlannedNemesis,
+  planNemesis,
+} from './plan-nemesis.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
 import { validateRunOptions } from './validate-run-options.js';
@@ -105,12 +112,14 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   const hasDefaults = options.nemeses.some(({ ifPossible }) => ifPossible);
   const { mostFaulty = hasDefaults ? mostFaultyFor(system, systemOptions, options.nodes) : undefined } = options;
+  // The race that bare quorums show needs competing requests.
+  const wholeLoad = nemeses.some(leavesBareQuorum) && { sparesRequests: false };
   const upgraded = upgradesOf({ nemeses, options }).map((changes) =>
     systemWith(adapter, withChanges(schema, systemOptions, changes)),
   );
   return {
     options: {
-      ...withNewerDefaults(asked, areGuests(system, traits)),
+      ...withNewerDefaults({ ...wholeLoad, ...asked }, areGuests(system, traits)),
       systemOptions: asWritten(system.options, options.systemOptions),
       workloadOptions: asWritten(workload.options, options.workloadOptions),
       nemeses: specs,

@@ -17,24 +17,20 @@ const folder = buildFolder();
 const HOLDS = { at: 'store#lock2', rounds: '5', duration: '250ms', interval: '10ms', episode: '1' };
 
 /** @param sparing the nemesis that leaves bare quorums, if any does */
-async function holding(race: string, sparing?: string, seed = 1) {
+async function holding(race: string, sparing?: string) {
   const args = ['-O2', '-fno-inline', '-pthread', 'quorum.c'];
   const bin = await compileTo(join(folder, 'quorum'), { compiler: 'cc', args, folder: 'native/races' });
   const bare = sparing ? [{ name: sparing, options: { after: 'quorum', episode: '1' } }] : [];
   const load = { rate: 12, concurrency: 16, operationTimeoutMs: 2000, workloadOptions: { keys: '2' } };
   const nemeses = [{ name: 'stall', options: HOLDS }, ...bare];
-  const common = { system: 'quorum', backend: 'sim', nodes: 3, seed, timeLimitMs: 1000, audits: true };
+  const common = { system: 'quorum', backend: 'sim', nodes: 3, seed: 1, timeLimitMs: 1000, audits: true };
   return played(runOptions({ ...common, ...load, systemOptions: { bin, race }, nemeses }), undefined, catalogue);
 }
 
 describe.skipIf(await lacksSupervisor())('a replica that lets an older write replace a newer one', () => {
   inTurn(it)('is masked by the others, unless the audit has bare quorums', async () => {
     expect((await holding('unlocked')).record.verdict).toBe('valid');
-    // About two runs in three hit the race.
-    let found = await holding('unlocked', 'kill');
-    for (let seed = 2; seed <= 6 && found.record.verdict === 'valid'; seed++)
-      found = await holding('unlocked', 'kill', seed);
-    const { record, recorder, events } = found;
+    const { record, recorder, events } = await holding('unlocked', 'kill');
     expect(record.checks).toContainEqual(expect.objectContaining({ checker: 'linearizability', verdict: 'invalid' }));
 
     const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
