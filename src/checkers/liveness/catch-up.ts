@@ -116,7 +116,17 @@ export class CatchUp implements ProgressRule {
     const reason = this.whyNotJudged();
     if (goal === undefined || reason !== undefined) return notJudged(checker, reason ?? 'the run ended too early');
     const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${this.health.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
-    return { checker, verdict: 'valid', summary, anomalies, facts: { commitIndex: goal.commitIndex } };
+    const valid: CheckResult = {
+      checker,
+      verdict: 'valid',
+      summary,
+      anomalies,
+      facts: { commitIndex: goal.commitIndex },
+    };
+    const lag = this.underLoad?.unjudged;
+    if (lag === undefined) return valid;
+    const gap = `A lag was not checked: ${lag}. A correct leader may announce a commit only with the next update.`;
+    return { ...valid, caveat: 'not-judged', isPartial: true, summary: `${summary} ${gap}` };
   }
 
   private whyNotJudged(): string | undefined {

@@ -35,6 +35,12 @@ interface Halt {
   readonly limitUs: Micros;
 }
 
+interface IdleLag {
+  /** When it passed the limit. */
+  readonly overdueUs: Micros;
+  readonly said: string;
+}
+
 /** The index that half of these nodes have reached. */
 export function reachedByHalf(nodes: Iterable<{ readonly commitIndex: number }>): number | undefined {
   const indexes = Array.from(nodes, ({ commitIndex }) => commitIndex);
@@ -48,6 +54,8 @@ export function reachedByHalf(nodes: Iterable<{ readonly commitIndex: number }>)
 export class LagUnderLoad {
   /** One for each node. Provisional, because a fault is recorded only after its probe. */
   anomalies: Anomaly[] = [];
+  /** Each lag that passed the limit while the others committed nothing. A correct node may lag like that. */
+  private readonly idleLags = new Map<Halt, IdleLag>();
   private readonly followers = new Map<NodeId, Follower>();
   /** The highest index that half of the nodes have reached. */
   private committed = { index: 0, sinceUs: 0 };
@@ -72,9 +80,17 @@ export class LagUnderLoad {
     else if (event.kind === 'phase') this.isLoading = event.phase === 'load';
     else if (event.kind === 'fault') {
       this.anomalies = this.anomalies.filter(({ toUs = 0 }) => toUs <= (event.beganUs ?? 0));
+      for (const [halt, { overdueUs }] of this.idleLags)
+        if (overdueUs > (event.beganUs ?? 0)) this.idleLags.delete(halt);
       for (const follower of this.followers.values()) follower.halt = undefined;
       this.highestAtHeal = Math.max(0, ...Array.from(this.followers.values(), ({ commitIndex }) => commitIndex));
     }
+  }
+
+  /** Describes the first lag that could not be judged for lack of updates. */
+  get unjudged(): string | undefined {
+    const [first] = this.idleLags.values();
+    return first?.said;
   }
 
   /** The nodes that lack what was committed before the latest heal, as long as waiting can bring a verdict on them. */
@@ -136,6 +152,7 @@ export class LagUnderLoad {
     // A leader need not tell idle followers of a commit.
     const hasLoad = this.committed.sinceUs > nowUs - halt.limitUs / 2;
     if (hasLoad) this.anomalies.push(anomalyOf(node, follower, halt));
+    else if (!this.idleLags.has(halt)) this.idleLags.set(halt, idleLagOf(node, follower, halt));
   }
 
   private limitUsOf({ keptUpUs, target }: Follower): Micros {
@@ -149,6 +166,13 @@ export class LagUnderLoad {
     if (this.leadership.sinceUs >= answeredUs - this.patienceUs) return false;
     return this.health.usableUs(Math.max(sinceUs, this.health.tcp.untilUs), answeredUs) > limitUs;
   }
+}
+
+function idleLagOf(node: NodeId, { commitIndex, target, answeredUs }: Follower, { sinceUs, limitUs }: Halt): IdleLag {
+  return {
+    overdueUs: answeredUs,
+    said: `from ${showTime(sinceUs)} on, ${node} stayed at commit index ${commitIndex} for more than ${formatDuration(limitUs)} without a fault, while other nodes were idle at ${target}`,
+  };
 }
 
 function anomalyOf(

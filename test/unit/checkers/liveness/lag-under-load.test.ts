@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { CatchUp } from '../../../../src/checkers/liveness/catch-up.js';
 import { Health } from '../../../../src/checkers/liveness/health.js';
 import { LagUnderLoad } from '../../../../src/checkers/liveness/lag-under-load.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
@@ -11,8 +12,8 @@ interface Case {
   readonly more?: readonly RunEvent[];
 }
 
-/** The nodes that are left behind in a minute with a limit of 30 s. By default, n3 stays at index 1. */
-function leftBehind({ follower, leader, more = [] }: Case): string[] {
+/** The rule after a minute with a limit of 30 s. By default, n3 stays at index 1. */
+function observed({ follower, leader, more = [] }: Case): CatchUp {
   const polls = Array.from({ length: 60 }, (_, second) => [
     ...['n1', 'n2'].map((node) =>
       status(second, node, { leader: 'n1', commitIndex: 100 * second, ...leader?.(second) }),
@@ -20,10 +21,15 @@ function leftBehind({ follower, leader, more = [] }: Case): string[] {
     status(second, 'n3', { commitIndex: 1, ...follower?.(second) }),
   ]);
   const health = new Health();
-  const rule = new LagUnderLoad(health, 30e6, () => false);
+  const underLoad = new LagUnderLoad(health, 30e6, () => false);
+  const rule = new CatchUp(health, ['n1', 'n2', 'n3'], 30_000, () => false, underLoad);
   for (const event of [phase(0, 'load'), ...polls.flat(), ...more].sort((left, right) => left.timeUs - right.timeUs))
     for (const each of [health, rule]) each.observe(event);
-  return rule.anomalies.flatMap(({ nodes = [] }) => nodes);
+  return rule;
+}
+
+function leftBehind(given: Case): string[] | undefined {
+  return observed(given).underLoad?.anomalies.flatMap(({ nodes = [] }) => nodes);
 }
 
 const paused = (from: number, until: number) => fault(from, until, { kind: 'pause', nodes: ['n3'] });
@@ -49,4 +55,22 @@ it.each<[string, Case]>([
   ['a fault had begun, and is recorded late', { more: [{ ...paused(2, 70)[0], timeUs: 55e6 }] }],
 ])('a node is not left behind if %s', (_, given) => {
   expect(leftBehind(given)).toEqual([]);
+});
+
+it('a long lag in an idle cluster is reported as not checked, unless a fault explains it', () => {
+  const idle = (untilSecond: number, ...faults: RunEvent[]) =>
+    observed({
+      leader: () => ({ commitIndex: 2 }),
+      follower: (second) => ({ commitIndex: second < untilSecond ? 1 : 2 }),
+      more: [...faults, phase(60_000, 'final')],
+    }).conclude();
+  expect(idle(56)).toMatchObject({
+    verdict: 'valid',
+    caveat: 'not-judged',
+    isPartial: true,
+    summary: expect.stringContaining('n3 stayed at commit index 1 for more than 30'),
+  });
+  expect(idle(20).caveat).toBeUndefined();
+  const [inject, heal] = paused(2, 57);
+  expect(idle(56, { ...inject, timeUs: 55e6 }, heal).caveat).toBeUndefined();
 });
