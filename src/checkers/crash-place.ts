@@ -74,8 +74,9 @@ function messageAt(frame: Frame, crash: Crash): Message | undefined {
   const trace = crash.reason === log[0] ? log : [];
   const cause = exception?.[0] ?? trace.findLast((line) => line.startsWith('Caused by: '));
   const reason = cause?.replace(/^(Caused by: )?(\w+\.)*/, '') ?? crash.reason;
-  if (reason === undefined || (!frame.source && !cause)) return undefined;
+  if (reason === undefined) return undefined;
   const ofRust = reason.replace(RUST_HEADING, '');
+  if (!frame.source && !cause && ofRust === reason) return undefined;
   const [, comparison, remark = ''] = RUST_COMPARISON.exec(ofRust) ?? [];
   if (comparison) return { text: `${comparison} ${firstClause(remark)}`.trim(), needsLine: true };
   const [, call, value, error = ''] = RUST_UNWRAP.exec(ofRust) ?? [];

@@ -3,7 +3,7 @@ import type { MarkReason } from '../core/contracts/marks.js';
 import { STREAMS } from '../core/contracts/program.js';
 import { TEST_COMMANDS } from '../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../core/history/assertions.js';
-import { describeCrash, lastWordsIn, lineBeforeAbort, signalOf } from '../core/history/crash-words.js';
+import { describeCrash, lineBeforeAbort, lineBeforeExit, signalOf } from '../core/history/crash-words.js';
 import {
   beganUsOf,
   type CrashCause,
@@ -242,7 +242,7 @@ function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
 }
 
 function messageOf(crash: CrashEvent): string {
-  const last = crash.reason === undefined ? (crash.exception?.[0] ?? lastWordsIn(crash.log)) : lineBeforeAbort(crash);
+  const last = crash.reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash);
   return last === undefined ? (crash.reason ?? `exit code ${crash.exitCode}`) : tellLogLine(last);
 }
 

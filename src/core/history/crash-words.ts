@@ -42,6 +42,7 @@ const OWN_SIGNALS: Readonly<Record<string, RegExp>> = {
   SIGABRT: /\bSIGABRT\b|\bsignal:? \(?6\b/i,
 };
 const AROUND_FRAMES = /^\s+at |^\W*(\w+ ){0,2}(stack ?|back)trace\W*$/i;
+const OMITTED_FRAMES = /^\s+\.\.\. \d+ (more|common frames omitted)$/;
 const PREPARES = /install|regist|ignor|handler for|setting up/i;
 
 /** A failed `CHECK` of glog and its kin. Only a space separates its condition from the program's message. */
@@ -79,11 +80,14 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   const what = `${node} ${isReport ? 'reported an error' : WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
   const said = reason === undefined ? what : `${what}: ${reason}`;
   // A server that gives up usually says why, but in no form that tells the line from any other.
-  const last = (
-    cause === 'exit' && reason === undefined ? (crash.exception?.[0] ?? lastWordsIn(log)) : lineBeforeAbort(crash)
-  )?.trim();
+  const last = (cause === 'exit' && reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash))?.trim();
   if (!last) return said;
   return `${said}, after it had logged "${tellLogLine(last)}"`;
+}
+
+/** The line to quote for an exit without a reason. */
+export function lineBeforeExit({ exception, log }: Pick<CrashEvent, 'exception' | 'log'>): string | undefined {
+  return exception?.[0] ?? lastWordsIn(log.filter((line) => !OMITTED_FRAMES.test(line)));
 }
 
 /** The last line that a program logged before it called `abort`, unless the crash has a better reason. */

@@ -1,6 +1,6 @@
 import type { CrashEvent } from './events.js';
 import { sanitizerReportIn } from './sanitizer-reports.js';
-import { type Frame, ownFramesIn } from './stack-frames.js';
+import { type Frame, ownFramesIn, rustHeadingFrameIn } from './stack-frames.js';
 
 /** Functions that check a condition for their caller, and loggers that panic for it. */
 const HELPERS =
@@ -9,7 +9,10 @@ const HELPERS =
 /** In a stack of Go, the frames above this one are deferred functions, which handle the panic. */
 export const GO_PANIC_FRAME = /^(panic\(.*\)|runtime\.gopanic(\(.*\))?)$/;
 
-/** The frames of the statements that have failed. Empty if the report has none of the program's own. */
+/**
+ * The frames of the statements that have failed. They are the program's own, except after a panic in Rust's standard
+ * library, which names no caller without a backtrace.
+ */
 export function failedFramesOf({ log, exception }: Pick<CrashEvent, 'log' | 'exception'>): Frame[] {
   const sanitized = sanitizerReportIn(log);
   if (sanitized) return sanitized.frames;
@@ -17,7 +20,10 @@ export function failedFramesOf({ log, exception }: Pick<CrashEvent, 'log' | 'exc
   const frames = ownFramesIn(report);
   const [, otherStack] = report.flatMap((line, at) => (/^goroutine \d+ /.test(line) ? at : []));
   const raisedAt = report.slice(0, otherStack).findLastIndex((line) => GO_PANIC_FRAME.test(line));
-  const failed = frames.find(({ name, at, source }) => at > raisedAt && source && !HELPERS.test(name)) ?? frames[0];
+  const failed =
+    frames.find(({ name, at, source }) => at > raisedAt && source && !HELPERS.test(name)) ??
+    frames[0] ??
+    rustHeadingFrameIn(report);
   return failed ? [failed] : [];
 }
 

@@ -46,6 +46,12 @@ interface Form {
 
 export const isNative = (name: string, file: string): boolean => NATIVE_FILES.test(file) || NATIVE_NAMES.test(name);
 
+const RUST_PANIC: Form = {
+  line: /^thread '.* panicked at (?:'.*', )?(?<file>(?:.*\/)?(?<name>[^/:]+)):\d+:\d+:?$/,
+  isForeign: (_, file) => RUST_LIBRARY.test(file),
+  source: /(\S+):(\d+):\d+:?\n/,
+};
+
 /** The first form that has a frame of the program's own code counts. */
 const FORMS: readonly Form[] = [
   {
@@ -55,11 +61,7 @@ const FORMS: readonly Form[] = [
     source: /"(.*)", line (\d+)/,
   },
   // Rust's panic names a file, and its backtrace functions.
-  {
-    line: /^thread '.* panicked at (?:'.*', )?(?<file>(?:.*\/)?(?<name>[^/:]+)):\d+:\d+:?$/,
-    isForeign: (_, file) => RUST_LIBRARY.test(file),
-    source: /(\S+):(\d+):\d+:?\n/,
-  },
+  RUST_PANIC,
   { line: /^ +\d+: +(?:0x[\da-f]+ - )?(?<name>\S.*?)(?:::h[\da-f]{16})?$/, isForeign: isNative },
   // A failed `assert` in glibc and in musl.
   { line: /^\S.*:\d+: (?:.* )??(?<name>[\w:]+)(?:\(.*)?: Assertion /, isForeign: isNative, source: /(\S+):(\d+): / },
@@ -132,6 +134,11 @@ export function ownFramesIn(report: readonly string[]): Frame[] {
   return [...FORMS.flatMap((form) => [...framesOf(causes, form), ...framesOf(report, form)]), ...ofWasm]
     .filter(({ name, isOwn }) => isOwn && !MESSENGERS.test(name))
     .map((frame) => ({ ...frame, name: frame.name.replace(/\(\*?(\w+)\)/, '$1') }));
+}
+
+/** The file in the heading of the Rust panic that begins this report, even if it is one of the standard library. */
+export function rustHeadingFrameIn(report: readonly string[]): Frame | undefined {
+  return framesOf(report.slice(0, 1), RUST_PANIC)[0];
 }
 
 /** Innermost first. */

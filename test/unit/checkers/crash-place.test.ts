@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { CrashReports } from '../../../src/backends/crashes/crash-reports.js';
 import { placeOfCrash } from '../../../src/checkers/crash-place.js';
 import { formerPlacesOf } from '../../../src/checkers/former-crash-places.js';
+import { describeCrash } from '../../../src/core/history/crash-words.js';
 
 it.each([
   [
@@ -152,6 +153,7 @@ const go = (message: string, ...frames: string[]) =>
   `panic: ${message}\ngoroutine 7 [running]:\n${frames.map((name) => `${name}(0x1)\n\t/src/a.go:12 +0x1`).join('\n')}`;
 const java = (error: string, ...frames: string[]) =>
   `java.lang.${error}\n${frames.map((name) => `\tat ${name}(Log.java:12)`).join('\n')}`;
+const IN_LIBRARY = '/rustc/59807616e1/library/core/src/time.rs:4';
 const UNCAUGHT = 'Exception in thread "main" ';
 const WRAPPED = `${java('RuntimeException: cannot load', 'a.Main.run')}\nCaused by: ${java('NumberFormatException: For input string: "x"', 'java.lang.Integer.parseInt', 'a.Log.load', ...Array(30).fill('a.Main.run'))}`;
 
@@ -163,6 +165,10 @@ it.each([
   ['log.rs: a <= b + 1', 'log.rs: assertion failed a b', rust('src/log.rs:4', 'assertion failed: a <= b + 1')],
   ['wal/mod.rs:4: unwrap of None', 'mod.rs: called on a value', rust('src/wal/mod.rs:4', 'called `Option::unwrap()` on a `None` value')],
   ['raft/lib.rs:4: unwrap of Err NotFound', 'lib.rs: called on an value Os', rust('/x/raft-0.7.0/src/lib.rs:4', 'called `Result::unwrap()` on an `Err` value: Os { code: 2, kind: NotFound }')],
+  ['time.rs: overflow when adding durations', 'thread raft panicked at rustc library core src', rust(IN_LIBRARY, 'overflow when adding durations')],
+  ['time.rs: overflow when subtracting durations', 'thread raft panicked at rustc library core src', rust(IN_LIBRARY, 'overflow when subtracting durations')],
+  ['time.rs: overflow', 'thread main panicked at overflow rustc library core', `thread 'main' panicked at 'overflow', ${IN_LIBRARY}:9`],
+  ['kv::renew: overflow', 'kv::renew: thread panicked at rustc library', `thread 'main' panicked at 'overflow', ${IN_LIBRARY}:9\nstack backtrace:\n   0: core::panicking::panic_fmt\n   1: kv::renew`],
   ['a poisoned lock', 'log.rs: called on an value PoisonError', rust('src/log.rs:4', 'called `Result::unwrap()` on an `Err` value: PoisonError { .. }')],
   ['append:12: rv == 0', 'append: rv == 0', "node: log.c:12: append: Assertion `rv == 0' failed."],
   ['main.vote:12: assertion failed', 'util.Assert: assertion failed', go('assertion failed', 'a/util.Assert', 'main.vote')],
@@ -172,14 +178,24 @@ it.each([
   ['a.Log.get:12: IllegalStateException', 'b.Preconditions.checkState: IllegalStateException', UNCAUGHT + java('IllegalStateException', 'b.Preconditions.checkState', 'a.Log.get')],
   ['a.Log.load: NumberFormatException For input string', 'a.Log.load: RuntimeException cannot load', UNCAUGHT + WRAPPED],
   ['a.Log.load: NumberFormatException For input string', 'ERROR Leaving with code', `ERROR Cannot go on\n${WRAPPED}\nERROR Leaving with code 1`],
+  ['a.Log.load: NumberFormatException For input string', '', `INFO Starting\n${WRAPPED}\n\t... 4 more`],
+  ['a.Log.load: NumberFormatException For input string', '', `WARN Slow disk\n${WRAPPED}\n\t... 4 more`],
+  ['a.Log.load: NumberFormatException For input string', '', `INFO Starting\n${WRAPPED}\nINFO Closed`],
   ['get: i < n', 'get: AssertionError', 'Traceback (most recent call last):\n  File "a.py", line 3, in get\n    assert i < n\nAssertionError'],
 ])('a crash is at %s, and matches a stored bug at %s', (place, former, text) => {
   expect(placeOfCrash(crashOf(text, 1))).toBe(place);
   expect(formerPlacesOf(crashOf(text, 1))).toContain(former);
 });
 
-it('an exception that was logged as a warning does not name the exit after it', () => {
-  expect(placeOfCrash(crashOf(`WARN Trying again\n${WRAPPED}\nERROR No quorum`, 1))).toBe('ERROR No quorum');
+it.each(['... 4 more', '... 4 common frames omitted'])('the title of an exit quotes the exception, not "%s"', (end) => {
+  for (const frame of ['a.Log.load', 'java.lang.Thread.run']) {
+    const crash = crashOf(`INFO Starting\n${java('Error: no log', frame)}\n\t${end}`, 1);
+    expect(describeCrash({ kind: 'crash', node: 'n1', timeUs: 0, ...crash })).toContain('"java.lang.Error: no log"');
+  }
+});
+
+it.each(['WARN', 'INFO'])('an exception that was logged as %s does not name an exit with other last words', (level) => {
+  expect(placeOfCrash(crashOf(`${level} Trying again\n${WRAPPED}\nERROR No quorum`, 1))).toBe('ERROR No quorum');
 });
 
 it('an assertion that fails at each request does not hide another of its file', () => {
