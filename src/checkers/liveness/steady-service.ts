@@ -114,6 +114,9 @@ interface CalmPeriod {
   readonly served: Set<Service> | undefined;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
   needlessChanges: number;
+  /** The first failed read since an operation succeeded, and when that first went on for longer than an outage may. */
+  refusingUs?: Micros | undefined;
+  refusedTooLongUs?: Micros;
   /** For each kind of operation: the latest invocation that the quorum left unserved. Only on a real machine. */
   readonly unservedUs: Map<Service, Micros>;
   /** For each kind of operation: the time of the first invocation since its last success. */
@@ -267,6 +270,7 @@ class SteadyServiceChecker implements ProgressRule {
           if (isServed) this.observeAnswer(service, event.timeUs);
           else this.observeUnserved(service, event);
         }
+        if (event.kind === 'fail' && event.f === 'read' && isServed) this.observeRefusedRead(event.timeUs);
         if (event.kind === 'ok' && this.period) this.observeSuccess(this.period, event.timeUs);
         break;
       }
@@ -300,6 +304,11 @@ class SteadyServiceChecker implements ProgressRule {
         ? ` For ${formatDuration(this.tcpWaitedUs)}, TCP was still waiting to retransmit, so that time was not checked.`
         : '';
     const stalls = length === 0 ? ofTcp : ` The machine or a node stalled ${count(length, 'time')}.`;
+    const refused = this.judged.find(({ untilUs, period }) => (period.refusedTooLongUs ?? Infinity) <= untilUs)?.period;
+    if (refused) {
+      const summary = `By ${showTime(refused.refusedTooLongUs ?? 0)}, reads had failed and no operation had succeeded for over ${formatDuration(refused.outageUs)}, although ${enumerated(refused.quorum)} were healthy and connected. The clients may not have found the ${this.words.leader}.`;
+      return { ...base, verdict: 'valid', caveat: 'warning', summary };
+    }
     const unjudged = this.whyNotJudged();
     if (unjudged !== undefined)
       return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${unjudged}${stalls}` };
@@ -502,10 +511,19 @@ class SteadyServiceChecker implements ProgressRule {
     this.endWait(period, service, timeUs);
   }
 
+  /** A refusal is an answer, so it proves no outage. But nothing except refusals is no service either. */
+  private observeRefusedRead(timeUs: Micros): void {
+    const { period } = this;
+    if (!period || timeUs < period.fromUs + this.settlesUs) return;
+    period.refusingUs ??= timeUs;
+    if (timeUs - period.refusingUs > period.outageUs) period.refusedTooLongUs ??= timeUs;
+  }
+
   /** Only a success shows a working leader. Nodes without one may refuse every request at once. */
   private observeSuccess(period: CalmPeriod, timeUs: Micros): void {
     if (timeUs - period.servedUs > this.electionUs / 4) period.servedFromUs = timeUs;
     period.servedUs = timeUs;
+    period.refusingUs = undefined;
   }
 
   private endWait(period: CalmPeriod, service: Service, untilUs: Micros): void {

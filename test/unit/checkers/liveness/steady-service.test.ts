@@ -80,6 +80,17 @@ it('an election after several split votes is not needless, however fast the cand
   expect(result.verdict).toBe('valid');
 });
 
+it.each([
+  [2000, undefined],
+  [25_000, 'warning'],
+])('nodes that refuse everything from 1 s to %i ms get the caveat %s', async (untilMs, caveat) => {
+  const refused = served(1000, untilMs).map((event) =>
+    ({ ...event, f: 'read', ...(event.kind === 'ok' && { kind: 'fail', node: 'n1' }) }),
+  );
+  const result = await judge(...RUN, ...served(0, 1000), ...(refused as RunEvent[]), ...served(untilMs, 30_000));
+  expect([result.verdict, result.caveat]).toEqual(['valid', caveat]);
+});
+
 it.each<[string, Fault]>([
   ['a majority is paused', { kind: 'pause', nodes: ['n2', 'n3'] }],
   ['messages are lost', { kind: 'loss', links: [{ from: 'n1', to: 'n3' }], probability: 0.5 }],
