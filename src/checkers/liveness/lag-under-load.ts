@@ -121,9 +121,21 @@ export class LagUnderLoad {
     if (!follower) return;
     const isBehind = follower.commitIndex < follower.target;
     follower.target = reachedByHalf(this.followers.values()) ?? 0;
-    if (follower.target > this.committed.index) this.committed = { index: follower.target, sinceUs: timeUs };
+    if (follower.target > this.committed.index) this.observeCommit(follower.target, timeUs);
     if (!isBehind || !this.isJudging) follower.halt = undefined;
     else if (commitIndex !== undefined) this.judge(node, follower);
+  }
+
+  private observeCommit(index: number, timeUs: Micros): void {
+    // A lag in an idle cluster proves nothing, so its time begins again with the load.
+    for (const follower of this.followers.values())
+      if (follower.halt && !this.hasLoad(follower.halt, timeUs)) follower.halt = undefined;
+    this.committed = { index, sinceUs: timeUs };
+  }
+
+  /** A leader need not tell idle followers of a commit. */
+  private hasLoad({ limitUs }: Halt, nowUs: Micros): boolean {
+    return this.committed.sinceUs > nowUs - limitUs / 2;
   }
 
   private observeIndexes(node: NodeId, commitIndex: number, lastIndex: number, timeUs: Micros): void {
@@ -149,9 +161,7 @@ export class LagUnderLoad {
     follower.halt ??= { sinceUs: nowUs, goal: target, limitUs: this.limitUsOf(follower) };
     const { halt } = follower;
     if (!this.isOverdue(follower, halt) || this.anomalies.some(({ nodes }) => nodes?.includes(node))) return;
-    // A leader need not tell idle followers of a commit.
-    const hasLoad = this.committed.sinceUs > nowUs - halt.limitUs / 2;
-    if (hasLoad) this.anomalies.push(anomalyOf(node, follower, halt));
+    if (this.hasLoad(halt, nowUs)) this.anomalies.push(anomalyOf(node, follower, halt));
     else if (!this.idleLags.has(halt)) this.idleLags.set(halt, idleLagOf(node, follower, halt));
   }
 

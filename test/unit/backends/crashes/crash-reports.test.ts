@@ -194,6 +194,10 @@ describe('a handler of last resort on a full disk', () => {
   it.each([
     [[SEVERE, ...NULL, EXITING], undefined],
     [
+      ['INFO Saving', 'a.SaveException: failed', '\tat a.Main.run(Main.java:3)', `Caused by: ${NULL[0]}`, ...FRAMES],
+      undefined,
+    ],
+    [
       ['TypeError [ERR_INVALID_ARG_TYPE]: no path', '    at save (a.js:1:1) {', "  code: 'ERR_INVALID_ARG_TYPE'", '}'],
       undefined,
     ],

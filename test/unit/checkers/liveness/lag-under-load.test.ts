@@ -48,6 +48,7 @@ it.each<[string, Case]>([
   ['it advances slowly', { follower: (second) => ({ commitIndex: Math.floor(second / 25) }) }],
   ['it fetches the entries that it lacks', { follower: (second) => ({ lastIndex: second }) }],
   ['the others commit nothing', { leader: () => ({ commitIndex: 2 }) }],
+  ['they have only just begun to commit again', { leader: (second) => ({ commitIndex: second < 50 ? 2 : second }) }],
   ['the leader keeps changing', { leader: (second) => ({ term: Math.floor(second / 20) }) }],
   ['its peers may back off for as long as the fault lasted', { more: paused(1, 20) }],
   ['TCP waits', { more: [{ kind: 'note', timeUs: 0, text: '', tcpWaitsUntilUs: 35e6 }] }],

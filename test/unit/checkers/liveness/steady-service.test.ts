@@ -84,9 +84,11 @@ it.each([
   [2000, undefined],
   [25_000, 'warning'],
 ])('nodes that refuse everything from 1 s to %i ms get the caveat %s', async (untilMs, caveat) => {
-  const refused = served(1000, untilMs).map((event) =>
-    ({ ...event, f: 'read', ...(event.kind === 'ok' && { kind: 'fail', node: 'n1' }) }),
-  );
+  const refused = served(1000, untilMs).map((event) => ({
+    ...event,
+    f: 'read',
+    ...(event.kind === 'ok' && { kind: 'fail', node: 'n1' }),
+  }));
   const result = await judge(...RUN, ...served(0, 1000), ...(refused as RunEvent[]), ...served(untilMs, 30_000));
   expect([result.verdict, result.caveat]).toEqual(['valid', caveat]);
 });
