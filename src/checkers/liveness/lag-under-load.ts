@@ -129,7 +129,7 @@ export class LagUnderLoad {
   private observeCommit(index: number, timeUs: Micros): void {
     // A lag in an idle cluster proves nothing, so its time begins again with the load.
     for (const follower of this.followers.values())
-      if (follower.halt && !this.hasLoad(follower.halt, timeUs)) follower.halt = undefined;
+      if (follower.halt && !this.hasLoad(follower.halt, timeUs)) follower.halt = { ...follower.halt, sinceUs: timeUs };
     this.committed = { index, sinceUs: timeUs };
   }
 

@@ -114,8 +114,8 @@ interface CalmPeriod {
   readonly served: Set<Service> | undefined;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
   needlessChanges: number;
-  /** The first failed read since an operation succeeded, and when that first went on for longer than an outage may. */
-  refusingUs?: Micros | undefined;
+  /** The failed reads since an operation succeeded, and when they first went on for longer than an outage may. */
+  refusing?: { readonly fromUs: Micros; readonly untilUs: Micros } | undefined;
   refusedTooLongUs?: Micros;
   /** For each kind of operation: the latest invocation that the quorum left unserved. Only on a real machine. */
   readonly unservedUs: Map<Service, Micros>;
@@ -515,15 +515,18 @@ class SteadyServiceChecker implements ProgressRule {
   private observeRefusedRead(timeUs: Micros): void {
     const { period } = this;
     if (!period || timeUs < period.fromUs + this.settlesUs) return;
-    period.refusingUs ??= timeUs;
-    if (timeUs - period.refusingUs > period.outageUs) period.refusedTooLongUs ??= timeUs;
+    const { refusing, outageUs } = period;
+    // The cluster may have been able to serve while nobody asked.
+    const fromUs = refusing && timeUs - refusing.untilUs <= outageUs / 2 ? refusing.fromUs : timeUs;
+    period.refusing = { fromUs, untilUs: timeUs };
+    if (timeUs - fromUs > outageUs) period.refusedTooLongUs ??= timeUs;
   }
 
   /** Only a success shows a working leader. Nodes without one may refuse every request at once. */
   private observeSuccess(period: CalmPeriod, timeUs: Micros): void {
     if (timeUs - period.servedUs > this.electionUs / 4) period.servedFromUs = timeUs;
     period.servedUs = timeUs;
-    period.refusingUs = undefined;
+    period.refusing = undefined;
   }
 
   private endWait(period: CalmPeriod, service: Service, untilUs: Micros): void {

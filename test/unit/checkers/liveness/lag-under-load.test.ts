@@ -58,6 +58,12 @@ it.each<[string, Case]>([
   expect(leftBehind(given)).toEqual([]);
 });
 
+it('a run keeps waiting for a lagging node when an idle cluster commits again', () => {
+  const commits = ['n1', 'n2'].map((node) => status(60, node, { leader: 'n1', commitIndex: 3 }));
+  const { underLoad } = observed({ leader: () => ({ commitIndex: 2 }), more: [...paused(20, 21), ...commits] });
+  expect(underLoad?.awaited(60e6)).toEqual(['n3']);
+});
+
 it('a long lag in an idle cluster is reported as not checked, unless a fault explains it', () => {
   const idle = (untilSecond: number, ...faults: RunEvent[]) =>
     observed({

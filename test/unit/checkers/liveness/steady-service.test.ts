@@ -81,15 +81,16 @@ it('an election after several split votes is not needless, however fast the cand
 });
 
 it.each([
-  [2000, undefined],
-  [25_000, 'warning'],
-])('nodes that refuse everything from 1 s to %i ms get the caveat %s', async (untilMs, caveat) => {
-  const refused = served(1000, untilMs).map((event) => ({
+  ['for a second', undefined, served(1000, 2000)],
+  ['before and after the clients are idle', undefined, [...served(1000, 2000), ...served(24_000, 25_000)]],
+  ['for long', 'warning', served(1000, 25_000)],
+])('nodes that refuse everything %s get the caveat %s', async (_, caveat, requests) => {
+  const refused = requests.map((event) => ({
     ...event,
     f: 'read',
     ...(event.kind === 'ok' && { kind: 'fail', node: 'n1' }),
   }));
-  const result = await judge(...RUN, ...served(0, 1000), ...(refused as RunEvent[]), ...served(untilMs, 30_000));
+  const result = await judge(...RUN, ...served(0, 1000), ...(refused as RunEvent[]), ...served(25_000, 30_000));
   expect([result.verdict, result.caveat]).toEqual(['valid', caveat]);
 });
 
