@@ -10,6 +10,9 @@ export const DETERMINISM = 'determinism';
 /** Only this many events are compared. That suffices, because runs that differ do so early. */
 const MOST_EVENTS = 100_000;
 
+/** Large messages end the comparison sooner. A leader that repeats a snapshot would otherwise fill the memory. */
+const MOST_CHARACTERS = 64 * 2 ** 20;
+
 /** A prefix ends this many system calls after the first acknowledged operation. */
 const CALLS_OF_PREFIX = 5000;
 
@@ -29,13 +32,15 @@ interface Happening {
  */
 export class Happenings {
   readonly all: Happening[] = [];
+  private characters = 0;
   private hasServed = false;
   private callsSinceServed = 0;
 
   constructor(readonly isPrefix = false) {}
 
   get isFull(): boolean {
-    return this.all.length >= MOST_EVENTS || (this.isPrefix && this.callsSinceServed >= CALLS_OF_PREFIX);
+    if (this.isPrefix && this.callsSinceServed >= CALLS_OF_PREFIX) return true;
+    return this.all.length >= MOST_EVENTS || this.characters >= MOST_CHARACTERS;
   }
 
   readonly listeners: Listeners = {
@@ -57,7 +62,9 @@ export class Happenings {
   };
 
   private add(timeUs: number, what: string, content: string): void {
-    if (!this.isFull) this.all.push({ timeUs, what, content });
+    if (this.isFull) return;
+    this.all.push({ timeUs, what, content });
+    this.characters += content.length;
   }
 }
 

@@ -6,7 +6,7 @@ import { kindOfLine } from '../../../src/core/history/signs.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { Cues } from '../../../src/run/faults/cues.js';
-import { compare } from '../../../src/run/judge/determinism.js';
+import { compare, Happenings } from '../../../src/run/judge/determinism.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
@@ -147,4 +147,12 @@ it('the check of determinism says if it has compared only the beginning', () => 
   expect(compare(two, two, valid).summary).toBe('The seed gave the same events twice.');
   expect(compare(two, two, valid, true).summary).toContain('same first 2 events');
   expect(compare([...two, sent], two, valid).summary).toContain('same first 2 events');
+});
+
+it('the check of determinism keeps only the first of many large messages', () => {
+  const happenings = new Happenings();
+  const snapshot = { bytes: new Uint8Array(1_500_000) };
+  for (let timeUs = 0; timeUs < 20; timeUs++) happenings.listeners.onSend?.(timeUs, { from: 'n1', to: 'n2' }, snapshot);
+  expect(happenings.isFull).toBe(true);
+  expect(happenings.all.length).toBeLessThan(10);
 });
