@@ -4,6 +4,7 @@ import type { ImageRecipe, ProgramOverRelease, ServerImage } from '../../core/co
 import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild, type OnStep } from '../../core/modules/builds.js';
 import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
+import { makeFolder } from '../../core/reading/files.js';
 import { localPath } from '../docker/containers/image-recipe.js';
 import { cargo } from './cargo.js';
 import { go } from './go.js';
@@ -65,7 +66,7 @@ async function buildInto(built: string, program: ProgramOverRelease, tool: Tool,
 
 /** Creates a folder that no other build uses. Its name is not random, because debug information contains it. */
 function claimSourceFolder(parent: string): string {
-  mkdirSync(parent, { recursive: true });
+  makeFolder(parent);
   for (let number = 1; ; number++) {
     const folder = join(parent, number === 1 ? 'source' : `source-${number}`);
     try {
