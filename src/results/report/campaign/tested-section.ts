@@ -31,6 +31,9 @@ export function testedSection({ runs }: CampaignRecord): Markup | undefined {
   );
   const bodies = distinct(runs.map(({ backend }) => backend)).map((backend) => {
     const ofBackend = runs.filter((run) => run.backend === backend);
+    // Runs with episodes draw their workload's options, so their backend has one row for each name.
+    const hasEpisodes = ofBackend.some(({ episodes }) => episodes !== undefined);
+    const rowOf = ({ workload }: CampaignRun): string => (hasEpisodes ? workload.replace(/:.*/, '') : workload);
     const workloads = distinct(ofBackend.map(rowOf));
     const rows = workloads.map((workload, index) => {
       const own = ofBackend.filter((run) => rowOf(run) === workload);
@@ -54,11 +57,6 @@ function cellOf(runs: readonly CampaignRun[]): Markup {
 function kindsIn(run: CampaignRun): string[] {
   const kinds = sumCounts([run]).faults.flatMap(({ kind, confirmed }) => (confirmed > 0 ? [kind] : []));
   return kinds.length > 0 ? kinds : [NO_FAULT];
-}
-
-/** Runs with episodes draw their workload's options, so they share a row by its name. */
-function rowOf({ workload, episodes }: CampaignRun): string {
-  return episodes === undefined ? workload : workload.replace(/:.*/, '');
 }
 
 function distinct(names: readonly string[]): string[] {
