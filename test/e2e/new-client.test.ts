@@ -38,7 +38,9 @@ describe('assay new client', async () => {
 
         // In a new process, the client is the first Linux program. The server's cached bytecode must survive that.
         const doctor = await assay(folder, ['doctor', 'mine']);
-        expect(doctor.stdout + doctor.stderr).toMatch(/client: the program is ready.*ok +cas:.*ok +delete, large-values: [^;\n]*\n.*The adapter works/s);
+        expect(doctor.stdout + doctor.stderr).toMatch(
+          /client: the program is ready.*ok +cas:.*ok +delete, large-values: [^;\n]*\n.*The adapter works/s,
+        );
 
         writeAdministered(folder, field);
         const run = await quickAssay(folder, ['run', ...TRANSFERS, '--seed', '1', '--json']);

@@ -41,8 +41,8 @@ function store(key, value) {
 }
 
 if (bug === 'second-try' && fs.existsSync(`${FOLDER}/pid`)) {
-fs.unlinkSync(`${FOLDER}/pid`);
-throw new Error('stale pid file');
+  fs.unlinkSync(`${FOLDER}/pid`);
+  throw new Error('stale pid file');
 }
 if (bug === 'second-try') fs.writeFileSync(`${FOLDER}/pid`, '1');
 compact(bug === 'bad-recovery');

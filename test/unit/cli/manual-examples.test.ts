@@ -11,6 +11,7 @@ import {
 } from '../../../src/core/contracts/adapter/fields.js';
 import type { ContainerNode } from '../../../src/core/contracts/system.js';
 import paxos from '../../../src/manual/examples/paxos/paxos.js';
+import { etcd } from '../../../src/systems/index.js';
 import * as plugin from '../../../src/systems/plugin/index.js';
 import { REGISTERS } from '../../support/short-adapters.js';
 
@@ -30,7 +31,7 @@ const options = z.object({
 });
 
 function evaluated(source: string): Record<string, unknown> {
-  const scope = { ...plugin, paxos };
+  const scope = { ...plugin, paxos, etcd };
   return new Function(...Object.keys(scope), `return ${source}`)(...Object.values(scope));
 }
 

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { execa } from 'execa';
-import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { GuestNode } from '../../../../src/guests/hosting/guest-node.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
@@ -105,12 +105,12 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     ['writes', 'ASSAY_NODE_DISK', 'm', 'keeps more than 3 MiB'],
     ['threads', 'ASSAY_NODE_THREADS', '', 'more than 3 threads'],
   ])('limits %s by %s', async (what, variable, unit, message) => {
-    onTestFinished(() => void vi.unstubAllEnvs());
-    vi.stubEnv(variable, 'lots');
+    onTestFinished(() => void Reflect.deleteProperty(process.env, variable));
+    process.env[variable] = 'lots';
     await expect(once(`takes ${what}`)).rejects.toThrow(`${variable} cannot be "lots"`);
-    vi.stubEnv(variable, `3${unit}`);
+    process.env[variable] = `3${unit}`;
     await expect(once(`takes ${what}`)).rejects.toThrow(message);
-    vi.stubEnv(variable, `20${unit}`);
+    process.env[variable] = `20${unit}`;
     expect(await once(`takes ${what}`)).toEqual(['done']);
   });
 
