@@ -13,6 +13,9 @@ import type { DirectedSchedule } from './schedules/notation.js';
 
 type Nemeses = RunOptions['nemeses'];
 
+/** Enough to pay for a run's start and end. With more, a hunt would try fewer clusters and options. */
+export const EPISODES_IN_A_RUN = 8;
+
 /** The length of an episode, in elections. */
 const ELECTIONS = { from: 2, to: 4 } as const;
 

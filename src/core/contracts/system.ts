@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { NodeStatus, Operation, Outcome } from '../history/events.js';
+import type { NodeStatus } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Clock } from '../ports/clock.js';
@@ -8,6 +8,7 @@ import type { Identities, Keyring } from '../ports/keys.js';
 import type { MachineId } from '../ports/programs.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
 import type { Checker } from './checker.js';
+import type { Answer, Client } from './client.js';
 import type { Companion, Ties } from './companions.js';
 import type { Consistency } from './consistency.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
@@ -70,19 +71,7 @@ export interface ClientContext<Options, Prepared = unknown> {
   readonly warn?: (sentence: string) => void;
 }
 
-/** One client session. The runner invokes one operation at a time. */
-export interface Client {
-  /**
-   * Performs the operation. Return `fail` only if it certainly had no effect, and `info` if nobody can tell, for example
-   * after a timeout. Do not reject because of a network error or a timeout: return the outcome.
-   */
-  invoke(operation: Operation): Promise<Answer>;
-  /** Releases connections. Called once, after the client's last operation. */
-  close?(): void | Promise<void>;
-}
-
-/** An outcome, with the node that answered if the client knows it. */
-export type Answer = Outcome & { readonly node?: NodeId };
+export type { Answer, Client };
 
 /** What a hosted node receives when it is created. */
 export interface NodeContext {

@@ -3,10 +3,10 @@ import type { Operation, Outcome } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Checker } from './checker.js';
+import type { Client } from './client.js';
 import type { Consistency } from './consistency.js';
 import type { IsolationLevel } from './isolation.js';
 import type { Ignores, OptionsSchema } from './options.js';
-import type { Client } from './system.js';
 
 /** What `create` of a workload receives. */
 export interface WorkloadContext<Options> {

@@ -4,13 +4,12 @@ import type { CampaignRecord, CampaignRun } from '../../../results/store/campaig
 import { RunFolder } from '../../../results/store/results.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
+import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
 import { oneRun, type Peek, type Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
-import { EPISODES_IN_A_RUN } from '../hunt/episodes/run-planner.js';
-import { tallyRun } from '../hunt/episodes/tally.js';
 import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
 import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
 import { foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
@@ -210,7 +209,7 @@ export class EpisodeGathering {
     };
     const learn: Turn['learn'] = ([run]) => {
       const state = record.classics;
-      if (run) record.sources = tallyRun(record.sources, run, () => ({ source: 'missing-evidence' })).sources;
+      if (run) hunt.count(run, 'missing-evidence');
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
       const begun = names.slice(0, episodesIn(run.options));
       const isIdle = ({ name, kinds }: Script['classics'][number]) =>

@@ -1,10 +1,12 @@
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { unplayedClassics } from '../../drawing/classics.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
+import type { RunSummary } from '../../run-summary.js';
 import type { SearchOptions } from '../../search.js';
 import type { Peek, Turn } from '../../strategy.js';
 import type { Hunt } from './clusters/hunted-cluster.js';
 import { simulatedServers } from './clusters/simulated-servers.js';
+import { tallyRun } from './episodes/tally.js';
 import { ofFewRuns } from './horizon.js';
 import { huntStrategy } from './hunt-strategy.js';
 
@@ -35,6 +37,11 @@ export class ServerHunt {
     this.drawer = new RunDrawer({ ...options, episodes: true }, environment.catalogue);
     this.ahead = ofFewRuns(shards).ahead;
     this.hunt = { options, environment, drawer: this.drawer, state: { lastRun: 0, reached: [], leads: [] }, shards };
+  }
+
+  /** Counts a run that the campaign has drawn itself, under this name of a source. */
+  count(run: RunSummary, source: string): void {
+    this.record.sources = tallyRun(this.record.sources, run, () => ({ source })).sources;
   }
 
   async begin(peek: Peek): Promise<HuntedRuns> {

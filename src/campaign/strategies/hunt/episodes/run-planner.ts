@@ -3,16 +3,20 @@ import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Sources } from '../../../../results/store/sources.js';
 import { drawAuditCrash } from '../../../drawing/audits.js';
-import { type Episode, EpisodeDrawer, numbered, withEpisodes, withFewKeys } from '../../../drawing/draw-episodes.js';
+import {
+  EPISODES_IN_A_RUN,
+  type Episode,
+  EpisodeDrawer,
+  numbered,
+  withEpisodes,
+  withFewKeys,
+} from '../../../drawing/draw-episodes.js';
 import { onlyFamily } from '../../../drawing/families.js';
 import { type Outline, wishesOf } from '../../../drawing/fresh-run.js';
 import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
 import { type Counted, namesOf, type Source, type SourceContext } from './source.js';
 import { sourcesFor } from './sources.js';
 import { episodeNumbers, type Origin, tallyPlanned, usualWork } from './tally.js';
-
-/** Enough to pay for a run's start and end. With more, a hunt would try fewer clusters and options. */
-export const EPISODES_IN_A_RUN = 8;
 
 /** Of each five runs, these have another workload than the main one. */
 const OTHER_WORKLOAD = [true, false, false, false, true];

@@ -22,8 +22,8 @@ import org.apache.ratis.server.RaftServer;
 
 /** Answers the requests of clients and operators. */
 final class Api {
-  private static final Pattern REQUEST =
-      Pattern.compile("status|snapshot|(read|voter|remove|transfer|(write|append|cas \\S+) \\S+) \\S+");
+  private static final Pattern REQUEST = Pattern.compile(
+      "status|snapshot|(read|voter|remove|transfer|(write|append|cas \\S+) \\S+) \\S+");
   private static final long TRANSFER_TIMEOUT_MS = 2000;
   private static final long SNAPSHOT_TIMEOUT_MS = 2000;
   private static final long POLL_MS = 20;
