@@ -77,6 +77,8 @@ export interface SimulatorSettings {
   readonly skipsIdleWakeups: boolean;
   /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
   readonly isOlderLinux: boolean;
+  /** Whether JVMs get code locations and an archive of their classes. False for a schedule from before that. */
+  readonly preparesJvms: boolean;
   /** Whether guests have the disk of a schedule from before the model of ext4. */
   readonly isOlderDisk: boolean;
   /** Whether Assay's library takes the place of a simulated machine's libvoidstar.so. */
@@ -172,6 +174,7 @@ const DEFAULTS: Settings = {
   isThrifty: true,
   skipsIdleWakeups: true,
   isOlderLinux: false,
+  preparesJvms: true,
   isOlderDisk: false,
   replacesSdkLibrary: true,
   runsCommands: false,

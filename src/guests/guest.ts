@@ -172,6 +172,8 @@ export interface Kernel extends Equipment {
   readonly skipsIdleWakeups: boolean;
   /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
   readonly isOlderLinux: boolean;
+  /** Whether JVMs get code locations and an archive of their classes. False for a schedule from before that. */
+  readonly preparesJvms: boolean;
   /** See the run's option `pinsHost`. */
   readonly pinsHost: boolean;
   /** The outputs that take no time. See the run's option `freeLogs`. */

@@ -15,7 +15,13 @@ import { awaitedFunctions, awaitsFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
 import { plannedKinds, upgradesOf } from './plan/plan-run.js';
-import { keepsOlderLinux, keepsOldPace, predatesRevision16, predatesSdkTools } from './record/corrections.js';
+import {
+  keepsOlderLinux,
+  keepsOldPace,
+  predatesRevision16,
+  predatesRevision18,
+  predatesSdkTools,
+} from './record/corrections.js';
 import type { RunContext } from './run-context.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
@@ -112,6 +118,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands, avoi
     replacesSdkLibrary: !predatesSdkTools(options),
     skipsIdleWakeups: !keepsOldPace(options),
     isOlderLinux: keepsOlderLinux(options),
+    preparesJvms: !predatesRevision18(options),
     isOlderDisk: predatesRevision16(options),
     isThrifty: options.thrifty === true,
     tellsMembers: options.tellsMembers === true,

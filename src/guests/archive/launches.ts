@@ -3,7 +3,7 @@ import type { Report } from '../linux/wire/messages.js';
 import { archived, type HostObserver, onThisMachine, type Use } from './host.js';
 
 /** The node has these folders in place of the machine's. */
-const OF_NODE = { always: /^\/(dev|proc|sys)(\/|$)/, withoutImage: /^\/(assay|run|tmp)(\/|$)/ } as const;
+const OF_NODE = { always: /^\/(dev|proc|sys|assay\/java)(\/|$)/, withoutImage: /^\/(assay|run|tmp)(\/|$)/ } as const;
 
 /** The launch with the files of the opened archive in place of this machine's. */
 export function overArchive(launch: Launch): Launch {

@@ -93,6 +93,7 @@ export class ClientsMachine implements Machine {
       pinsHost: false,
       skipsIdleWakeups: false,
       isOlderLinux: false,
+      preparesJvms: false,
       isWatched: false,
       freeLogs: [],
       writeOutput: (to, bytes) => this.writeOutput(to, bytes),

@@ -212,6 +212,7 @@ export class GuestNode extends SimNode {
       pinsHost: options.pinsHost,
       skipsIdleWakeups: options.skipsIdleWakeups,
       isOlderLinux: options.isOlderLinux,
+      preparesJvms: options.preparesJvms,
       isThrifty: options.isThrifty,
       freeLogs: !options.hasFreeLogs ? [] : role.read ? ['stderr'] : ['stdout', 'stderr'],
       neededFolders: neededFolders(options.system),

@@ -50,6 +50,7 @@ export interface ProcessContext extends Equipment {
   readonly isThrifty: boolean;
   readonly skipsIdleWakeups: boolean;
   readonly isOlderLinux: boolean;
+  readonly preparesJvms: boolean;
   readonly pinsHost: boolean;
   /** The time before its first turn. Default: 0. */
   readonly pauseUs?: Micros;
@@ -143,6 +144,7 @@ export class GuestProcess implements Machine {
       pinsHost: context.pinsHost,
       skipsIdleWakeups: context.skipsIdleWakeups,
       isOlderLinux: context.isOlderLinux,
+      preparesJvms: context.preparesJvms,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,
       tools: context.tools,

@@ -7,6 +7,7 @@ import type { NodeCommand, ServerImage } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { onThisMachine } from '../archive/host.js';
 import type { GuestProgram } from '../guest.js';
+import { followLinks } from '../linux/follow-links.js';
 import type { ImageSettings } from './cache.js';
 import { writableIn } from './writable.js';
 
@@ -28,7 +29,6 @@ export interface Root extends Omit<ImageSettings, 'name' | 'digest'> {
 
 const FILE = 0o100000;
 const LINK = 0o120777;
-const MOST_LINKS = 40;
 
 /** The full command line: the image's entry point, then `command`, or the image's own command if `command` is empty. */
 export function commandLineOf(root: Root, image: ServerImage, command: readonly string[]): string[] {
@@ -87,19 +87,8 @@ export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowU
  * the link.
  */
 export function realPath({ folder = onThisMachine('/') }: Pick<Root, 'folder'>, path: string): string {
-  let real = '/';
-  const left = path.split('/');
-  for (let links = 0; left.length > 0; ) {
-    const next = posix.join(real, left.shift() as string);
-    const isLink = links < MOST_LINKS && lstatSync(join(folder, next), { throwIfNoEntry: false })?.isSymbolicLink();
-    if (!isLink) {
-      real = next;
-      continue;
-    }
-    const target = readlinkSync(join(folder, next));
-    if (target.startsWith('/')) real = '/';
-    left.unshift(...target.split('/'));
-    links++;
-  }
-  return real;
+  return followLinks(path, (each) => {
+    const file = join(folder, each);
+    return lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(file) : undefined;
+  });
 }

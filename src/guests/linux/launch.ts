@@ -4,6 +4,7 @@ import type { Command } from '../../backends/process/command.js';
 import { isFile } from '../../core/reading/files.js';
 import { onThisMachine } from '../archive/host.js';
 import type { Machine } from '../guest.js';
+import { javaCache, SEEN_CACHE } from './jvm/cache.js';
 
 /** How the supervisor starts a program. */
 export interface Launch {
@@ -67,6 +68,7 @@ export function launchOf(command: Command, machine: Machine, searchPath: string 
 
 /** Where this machine has a file that the program sees. */
 export function pathOnMachine({ mounted = {}, image = '' }: Pick<Launch, 'mounted' | 'image'>, path: string): string {
+  if (path.startsWith(`${SEEN_CACHE}/`)) return javaCache() + path.slice(SEEN_CACHE.length);
   const mount = Object.keys(mounted).find((each) => path === each || path.startsWith(`${each}/`));
   return mount === undefined ? image + path : mounted[mount] + path.slice(mount.length);
 }

@@ -2,13 +2,15 @@ import { constants } from 'node:os';
 import { invariant } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
-import { asPacked, host } from '../archive/host.js';
+import { askHost, asPacked, host } from '../archive/host.js';
 import { reportUse } from '../archive/launches.js';
 import type { Guest, Halt, Kernel, Machine, Spawned } from '../guest.js';
 import { UPTIME_US } from '../hosting/guest-process.js';
 import { Breakpoints } from './breakpoints.js';
 import type { Build } from './build.js';
 import { ERROR } from './errno.js';
+import { javaCache, SEEN_CACHE } from './jvm/cache.js';
+import { Jvms } from './jvm/jvms.js';
 import { type Launch, pathOnMachine } from './launch.js';
 import { describe } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
@@ -54,6 +56,7 @@ export class NativeProcess implements Guest {
   private readonly kernel: Kernel;
   private readonly sockets: Sockets;
   private readonly breakpoints: Breakpoints | undefined;
+  private readonly jvms: Jvms;
   /** By the number of its stdin. */
   private readonly spawned = new Map<number, Spawned>();
   /** The supervisor's clock shows the time since the boot. That of the machine is ahead by this much. */
@@ -84,6 +87,7 @@ export class NativeProcess implements Guest {
     const wallUs = () => this.nowUs + this.wallOffsetUs + Math.max(0, -streams.time.aheadUs);
     this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
     this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, this.launch, wire);
+    this.jvms = new Jvms(this.launch, kernel, wire);
     this.start();
   }
 
@@ -184,6 +188,9 @@ export class NativeProcess implements Guest {
     for (const [path, source] of Object.entries(launch.mounted ?? {}))
       wire.send('share', { path, pathOnMachine: source });
     for (const [path, target] of Object.entries(launch.links ?? {})) wire.send('shareLink', { path, target });
+    // An archive from before that has no answer.
+    if (this.kernel.preparesJvms && askHost('whether JVMs are prepared', [], () => true, false))
+      wire.send('prepareJvms', { path: SEEN_CACHE, pathOnMachine: javaCache() });
     wire.send('root', { image: launch.image ?? '', workingFolder: launch.folder ?? machine.folder });
     this.sendCommand(launch.args);
     const process = { seed: random.uint32(), firstPid: boot.lastPid + 1, program: this.asSeen(launch.file) };
@@ -280,6 +287,8 @@ export class NativeProcess implements Guest {
         return this.breakpoints?.sitesOf(report);
       case 'site':
         return this.breakpoints?.pass(report);
+      case 'jvm':
+        return this.jvms.prepare(report);
       case 'segment':
         return void kernel.boot.segments.push({ ...report, content: Uint8Array.from(report.content) });
       case 'describe': {

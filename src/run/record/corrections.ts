@@ -24,6 +24,9 @@ const NEWER_LINUX = 15;
 /** It brought a disk that behaves as ext4 does, another start date, and changes to the built-in systems and their clients. */
 const REVISION_16 = 16;
 
+/** It gave JVMs code locations and an archive of their classes. */
+const REVISION_18 = 18;
+
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
 const CORRECTIONS: readonly Correction[] = [
   {
@@ -289,6 +292,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options: { nemeses } }) =>
       nemeses.some(({ name }) => name === 'membership') && nemeses.some(({ options }) => options.until === 'end'),
   },
+  {
+    revision: REVISION_18,
+    what: 'how a JVM starts',
+    affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision18(options),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
@@ -320,10 +328,16 @@ export function predatesRevision16({ schedule }: Pick<RunOptions, 'schedule'>): 
   return schedule?.shows !== undefined && (schedule.revision ?? 1) < REVISION_16;
 }
 
+/** The same for {@link REVISION_18}. */
+export function predatesRevision18({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
+  return schedule?.shows !== undefined && (schedule.revision ?? 1) < REVISION_18;
+}
+
 /** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
 export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): number {
   if (keepsOldPace(options)) return NEW_PACE - 1;
   if (predatesSdkTools(options)) return SDK_TOOLS - 1;
   if (keepsOlderLinux(options)) return NEWER_LINUX - 1;
-  return predatesRevision16(options) ? REVISION_16 - 1 : REVISION;
+  if (predatesRevision16(options)) return REVISION_16 - 1;
+  return predatesRevision18(options) ? REVISION_18 - 1 : REVISION;
 }

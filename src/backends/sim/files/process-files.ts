@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { orUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { NameStep } from '../../../core/ports/disk-loss.js';
 import type { FileStatus, Files, OpenFile, SyncScope } from '../../../core/ports/files.js';
@@ -109,6 +110,11 @@ export class ProcessFiles implements Files {
     const inode = this.context.disk.system.find(path);
     if (inode.kind === 'file') inode.noteUse('stat');
     return statusOf(inode);
+  }
+
+  /** What the disk has at this path. It does not count as a use. */
+  peek(path: string): Inode | undefined {
+    return orUndefined(() => this.context.disk.system.find(path));
   }
 
   list(path: string): string[] {

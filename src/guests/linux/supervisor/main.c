@@ -91,6 +91,11 @@ static void carry_out(const Order *order) {
       return restore_segment(&order->put_segment);
     case SHARE:
       return share_path(order->share.path, order->share.path_on_machine);
+    case PREPARE_JVMS:
+      prepares_jvms = true;
+      return share_hidden(order->prepare_jvms.path, order->prepare_jvms.path_on_machine);
+    case COVER:
+      return cover(order->cover.path, order->cover.source);
     case SHARE_LINK:
       return put_link(order->share_link.path, order->share_link.target);
     case VOLUME:

@@ -3,6 +3,7 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
+#include "box/box.h"
 #include "shortcuts/shortcuts.h"
 
 // How far a turn runs ahead of the world. New input waits at most this long, and short sleeps need no turn of their
@@ -145,6 +146,7 @@ static Forecast forecast_for(const Thread *running) {
 
 static int next_stop(Thread *thread) {
   if (is_behind_journal()) return follow_journal(thread);
+  prepare_jvm(thread);
   plant_new_image(thread);
   if (points_until_stall > 0 || !may_take_shortcuts(thread)) return resume(thread);
   return resume_with_shortcuts(thread, forecast_for(thread));

@@ -50,6 +50,8 @@ export const ORDERS = {
   putSegment: SEGMENT,
   /** Lets the program read a path of the machine. */
   share: { path: 'text', pathOnMachine: 'text' },
+  /** Makes the supervisor ask with `jvm`. The folder is shared from the first such question on. */
+  prepareJvms: { path: 'text', pathOnMachine: 'text' },
   /** A symbolic link that is no part of the disk. */
   shareLink: { path: 'text', target: 'text' },
   /** Makes a folder of the disk a mount. */
@@ -135,6 +137,8 @@ export const ORDERS = {
   },
   /** The process is dead. The supervisor reports what outlives it, and then `buried`. */
   lastLook: {},
+  /** Before the answer to `jvm`: shows `source` at the path, unless the node's disk has that. Without a source, it undoes that. */
+  cover: { path: 'text', source: 'text' },
   /** The result is that of a call, or a negated errno. */
   answer: { result: 'number', flags: 'number', address: 'bytes', control: 'bytes', bytes: 'bytes' },
 
@@ -202,6 +206,11 @@ export const NOTICES = {
   code: { path: 'text', size: 'number', modifiedSeconds: 'number' },
   /** A thread has come to a site. If that is watched, `result` says whether to hold it, and `flags` whether to ask again. */
   site: { file: 'number', site: 'number', thread: 'number' },
+  /**
+   * A process has executed `java`. It is alone if the node runs no other JVM. The answer's `bytes` are further options.
+   * In all three lists, each text ends in a zero.
+   */
+  jvm: { program: 'text', folder: 'text', args: 'bytes', variables: 'bytes', isAlone: 'flag' },
   segment: SEGMENT,
   /** Asks for the content of a live text, or of a file of a process, whose `real` content the kernel has given. */
   describe: {

@@ -57,6 +57,10 @@ Address stack_pointer(const Registers *registers) {
   return registers->general.sp;
 }
 
+void move_stack(Registers *registers, Address top) {
+  registers->general.sp = top;
+}
+
 Address frame_pointer(const Registers *registers) {
   return registers->general.x[29];
 }

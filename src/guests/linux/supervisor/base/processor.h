@@ -15,6 +15,7 @@ uint64_t hash_other_registers(pid_t thread);
 Address next_instruction(const Registers *registers);
 void jump_to(Registers *registers, Address next);
 Address stack_pointer(const Registers *registers);
+void move_stack(Registers *registers, Address top);
 Address frame_pointer(const Registers *registers);
 bool is_for_64_bits(const Registers *registers);
 

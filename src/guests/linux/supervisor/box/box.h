@@ -31,6 +31,11 @@ bool put_text(const char *path, const char *text);
 // The same for a symbolic link.
 void put_link(const char *path, const char *target);
 void share_path(const char *path, const char *path_on_machine);
+// The same for one folder, which appears only at reveal_hidden.
+void share_hidden(const char *path, const char *path_on_machine);
+void reveal_hidden(void);
+// See `cover` in ../../wire/messages.ts.
+void cover(const char *path, const char *source);
 // Uses the image in this host folder instead of the host's own files.
 void use_image(const char *folder);
 void finish_root(void);
@@ -43,3 +48,9 @@ void launch_program(const Launch *launch);
 void prepare_to_spawn(void);
 // Launches an additional program. Its output and exit are reported under `number`.
 void spawn_program(const Launch *launch, int number, bool is_interactive);
+
+// jvms.c
+
+extern bool prepares_jvms;
+// Call it before a thread runs. It acts only if the thread has just executed `java`.
+void prepare_jvm(Thread *thread);

@@ -9,6 +9,8 @@
 // From linux/mount.h, which clashes with sys/mount.h.
 #define EVERY_MOUNT_BELOW 0x8000
 #define READ_ONLY_WITHOUT_DEVICES 0x7
+#define CLONE_OF_TREE 0x1
+#define FROM_DESCRIPTOR 0x4
 
 // The node has folders of its own with these names. An image adds its files to the last three.
 static const char *const OWN_FOLDERS[] = {"/dev", "/proc", "/sys", "/assay", "/run", "/tmp"};
@@ -83,13 +85,16 @@ static bool is_own_folder(const char *path) {
   return false;
 }
 
-static void mount_read_only(const char *source, const char *path) {
+static void make_read_only(const char *path) {
   uint64_t attributes[4] = {READ_ONLY_WITHOUT_DEVICES};
-  // A path that this user cannot access stays empty.
-  if (mount(source, path, NULL, MS_BIND | MS_REC, NULL) < 0) return;
   if (syscall(CALL_MOUNT_SETATTR, AT_FDCWD, path, EVERY_MOUNT_BELOW, attributes, sizeof attributes) < 0) {
     fail("Linux 5.12 or newer: making %s read-only", path);
   }
+}
+
+static void mount_read_only(const char *source, const char *path) {
+  // A path that this user cannot access stays empty.
+  if (mount(source, path, NULL, MS_BIND | MS_REC, NULL) == 0) make_read_only(path);
 }
 
 static void share(const char *path, const char *source);
@@ -132,6 +137,34 @@ void share_path(const char *path, const char *path_on_machine) {
   on_machine(path_on_machine, source);
   make_folders_above(path);
   share(path, source);
+}
+
+static struct {
+  char path[PATH_MAX];
+  int tree;
+} hidden = {.tree = -1};
+
+void share_hidden(const char *path, const char *path_on_machine) {
+  char source[PATH_MAX];
+  on_machine(path_on_machine, source);
+  snprintf(hidden.path, sizeof hidden.path, "%s", path);
+  hidden.tree = (int)MUST(syscall(SYS_open_tree, AT_FDCWD, source, CLONE_OF_TREE | O_CLOEXEC));
+}
+
+void reveal_hidden(void) {
+  if (hidden.tree < 0) return;
+  mkdir(hidden.path, 0555);
+  MUST(syscall(SYS_move_mount, hidden.tree, "", AT_FDCWD, hidden.path, FROM_DESCRIPTOR));
+  make_read_only(hidden.path);
+  close(hidden.tree);
+  hidden.tree = -1;
+}
+
+void cover(const char *path, const char *source) {
+  struct stat status;
+  if (stat(path, &status) < 0 || is_nodes_own(status.st_dev)) return;
+  if (source[0]) mount_read_only(source, path);
+  else umount2(path, MNT_DETACH);
 }
 
 static void add_devices(void) {

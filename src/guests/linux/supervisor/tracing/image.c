@@ -36,7 +36,7 @@ static void map_vdso(Thread *thread) {
   inject(thread, SYS_close, (uint64_t[6]){file});
 }
 
-static uint64_t word_at(const Thread *thread, Address at) {
+uint64_t word_at(const Thread *thread, Address at) {
   uint64_t word = 0;
   if (!peek(thread, at, &word, sizeof word)) fail("reading the stack of a new program");
   return word;
@@ -47,11 +47,16 @@ uint64_t shown_auxiliary(uint64_t type, uint64_t value) {
 }
 
 // The stack holds argc, the arguments, 0, the environment, 0 and the auxiliary vector.
-static void edit_auxiliary_vector(const Thread *thread) {
+Address auxiliary_vector_of(const Thread *thread) {
   const size_t word = sizeof(uint64_t);
   Address at = stack_pointer(&thread->registers) + (word_at(thread, stack_pointer(&thread->registers)) + 2) * word;
   while (word_at(thread, at) != 0) at += word;
-  for (at += word;; at += 2 * word) {
+  return at + word;
+}
+
+static void edit_auxiliary_vector(const Thread *thread) {
+  const size_t word = sizeof(uint64_t);
+  for (Address at = auxiliary_vector_of(thread);; at += 2 * word) {
     uint64_t type = word_at(thread, at);
     if (type == AT_NULL) return;
     uint64_t value = word_at(thread, at + word);

@@ -34,6 +34,8 @@ typedef struct {
   // See idle.c.
   bool is_go, has_poller;
   pid_t long_napper;
+  // See ../box/jvms.c.
+  bool is_jvm;
   // See ../shortcuts/detours.c.
   bool has_detours;
   Caller callers[64];
@@ -383,6 +385,9 @@ void release_vfork(Process *process);
 
 // Prepares a process that has just executed a program.
 void adopt_image(Thread *thread);
+// These two read the stack of such a process.
+uint64_t word_at(const Thread *thread, Address at);
+Address auxiliary_vector_of(const Thread *thread);
 // The value that a program finds in an entry of its auxiliary vector.
 uint64_t shown_auxiliary(uint64_t type, uint64_t value);
 

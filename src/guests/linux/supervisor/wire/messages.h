@@ -8,6 +8,7 @@ typedef struct { const char *path; const char *earlier_path; } PutLinkOrder;
 typedef struct { const char *path; const char *content; int64_t is_live; } PutTextOrder;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } PutSegmentOrder;
 typedef struct { const char *path; const char *path_on_machine; } ShareOrder;
+typedef struct { const char *path; const char *path_on_machine; } PrepareJvmsOrder;
 typedef struct { const char *path; const char *target; } ShareLinkOrder;
 typedef struct { const char *path; int64_t is_read_only; } VolumeOrder;
 typedef struct { const char *image; const char *working_folder; } RootOrder;
@@ -28,6 +29,7 @@ typedef struct { int64_t file; Bytes sites; } WatchOrder;
 typedef struct { int64_t thread; } ReleaseOrder;
 typedef struct { int64_t now_us; int64_t wall_offset_us; int64_t is_disk_full; int64_t is_disk_unreadable; int64_t may_fail_write; } TurnOrder;
 typedef struct { } LastLookOrder;
+typedef struct { const char *path; const char *source; } CoverOrder;
 typedef struct { int64_t result; int64_t flags; Bytes address; Bytes control; Bytes bytes; } AnswerOrder;
 typedef struct { int64_t ends; int64_t output; } StopAtOrder;
 typedef struct { } ReadThreadsOrder;
@@ -51,6 +53,7 @@ typedef enum {
   PUT_TEXT,
   PUT_SEGMENT,
   SHARE,
+  PREPARE_JVMS,
   SHARE_LINK,
   VOLUME,
   ROOT,
@@ -71,6 +74,7 @@ typedef enum {
   RELEASE,
   TURN,
   LAST_LOOK,
+  COVER,
   ANSWER,
   STOP_AT,
   READ_THREADS,
@@ -98,6 +102,7 @@ typedef struct {
     PutTextOrder put_text;
     PutSegmentOrder put_segment;
     ShareOrder share;
+    PrepareJvmsOrder prepare_jvms;
     ShareLinkOrder share_link;
     VolumeOrder volume;
     RootOrder root;
@@ -118,6 +123,7 @@ typedef struct {
     ReleaseOrder release;
     TurnOrder turn;
     LastLookOrder last_look;
+    CoverOrder cover;
     AnswerOrder answer;
     StopAtOrder stop_at;
     ReadThreadsOrder read_threads;
@@ -137,7 +143,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnntt", "nb", "nnt", "n", "", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnntt", "nb", "nnt", "n", "", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "tt", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
@@ -152,6 +158,7 @@ typedef struct { const char *path; } UntrappedReport;
 typedef struct { const char *named; const char *real; int64_t is_own; int64_t is_read; int64_t is_listed; } UsedFileReport;
 typedef struct { const char *path; int64_t size; int64_t modified_seconds; } CodeReport;
 typedef struct { int64_t file; int64_t site; int64_t thread; } SiteReport;
+typedef struct { const char *program; const char *folder; Bytes args; Bytes variables; int64_t is_alone; } JvmReport;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } SegmentReport;
 typedef struct { const char *path; const char *real; const char *state; int64_t cpu_us; int64_t children_cpu_us; int64_t started_us; int64_t nice; int64_t threads; int64_t last_pid; } DescribeReport;
 typedef struct { int64_t file; } FileFlushedReport;
@@ -206,42 +213,43 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_UsedFile {10, "ttnnn", false}
 #define FORM_OF_Code {11, "tnn", false}
 #define FORM_OF_Site {12, "nnn", false}
-#define FORM_OF_Segment {13, "nnnb", false}
-#define FORM_OF_Describe {14, "tttnnnnnn", false}
-#define FORM_OF_FileFlushed {15, "n", false}
-#define FORM_OF_FileLocked {16, "n", false}
-#define FORM_OF_FileWatched {17, "n", false}
-#define FORM_OF_FileMapped {18, "n", false}
-#define FORM_OF_Interfaces {19, "nb", false}
-#define FORM_OF_Dies {20, "nnnbn", false}
-#define FORM_OF_SeenThread {21, "nnnnttnn", false}
-#define FORM_OF_Seen {22, "b", false}
-#define FORM_OF_Paused {23, "nnntnnnn", false}
-#define FORM_OF_SocketOpen {24, "nnn", false}
-#define FORM_OF_SocketBind {25, "nb", false}
-#define FORM_OF_SocketListen {26, "nn", false}
-#define FORM_OF_SocketAccept {27, "nn", false}
-#define FORM_OF_SocketName {28, "nn", false}
-#define FORM_OF_SocketSet {29, "nnnb", false}
-#define FORM_OF_SocketSettings {30, "b", false}
-#define FORM_OF_SocketGet {31, "nnn", false}
-#define FORM_OF_SocketQueued {32, "nn", false}
-#define FORM_OF_SocketReceive {33, "nn", false}
-#define FORM_OF_SocketRead {34, "nn", false}
-#define FORM_OF_FileUsed {35, "nn", false}
-#define FORM_OF_Output {36, "nnb", true}
-#define FORM_OF_SpawnEnded {37, "nn", true}
-#define FORM_OF_SocketConnect {38, "nb", true}
-#define FORM_OF_SocketSend {39, "nnbbb", true}
-#define FORM_OF_SocketShutdown {40, "nn", true}
-#define FORM_OF_SocketClose {41, "n", true}
-#define FORM_OF_FileCreate {42, "ntnb", true}
-#define FORM_OF_FileLink {43, "nnt", true}
-#define FORM_OF_FileRemove {44, "nt", true}
-#define FORM_OF_FileRename {45, "ntntn", true}
-#define FORM_OF_FileAttributes {46, "nnnnnn", true}
-#define FORM_OF_FileWrite {47, "nnb", true}
-#define FORM_OF_FileResize {48, "nn", true}
-#define FORM_OF_FileZero {49, "nnn", true}
-#define FORM_OF_FileStored {50, "nnnb", true}
-#define FORM_OF_FileSync {51, "nnnnn", true}
+#define FORM_OF_Jvm {13, "ttbbn", false}
+#define FORM_OF_Segment {14, "nnnb", false}
+#define FORM_OF_Describe {15, "tttnnnnnn", false}
+#define FORM_OF_FileFlushed {16, "n", false}
+#define FORM_OF_FileLocked {17, "n", false}
+#define FORM_OF_FileWatched {18, "n", false}
+#define FORM_OF_FileMapped {19, "n", false}
+#define FORM_OF_Interfaces {20, "nb", false}
+#define FORM_OF_Dies {21, "nnnbn", false}
+#define FORM_OF_SeenThread {22, "nnnnttnn", false}
+#define FORM_OF_Seen {23, "b", false}
+#define FORM_OF_Paused {24, "nnntnnnn", false}
+#define FORM_OF_SocketOpen {25, "nnn", false}
+#define FORM_OF_SocketBind {26, "nb", false}
+#define FORM_OF_SocketListen {27, "nn", false}
+#define FORM_OF_SocketAccept {28, "nn", false}
+#define FORM_OF_SocketName {29, "nn", false}
+#define FORM_OF_SocketSet {30, "nnnb", false}
+#define FORM_OF_SocketSettings {31, "b", false}
+#define FORM_OF_SocketGet {32, "nnn", false}
+#define FORM_OF_SocketQueued {33, "nn", false}
+#define FORM_OF_SocketReceive {34, "nn", false}
+#define FORM_OF_SocketRead {35, "nn", false}
+#define FORM_OF_FileUsed {36, "nn", false}
+#define FORM_OF_Output {37, "nnb", true}
+#define FORM_OF_SpawnEnded {38, "nn", true}
+#define FORM_OF_SocketConnect {39, "nb", true}
+#define FORM_OF_SocketSend {40, "nnbbb", true}
+#define FORM_OF_SocketShutdown {41, "nn", true}
+#define FORM_OF_SocketClose {42, "n", true}
+#define FORM_OF_FileCreate {43, "ntnb", true}
+#define FORM_OF_FileLink {44, "nnt", true}
+#define FORM_OF_FileRemove {45, "nt", true}
+#define FORM_OF_FileRename {46, "ntntn", true}
+#define FORM_OF_FileAttributes {47, "nnnnnn", true}
+#define FORM_OF_FileWrite {48, "nnb", true}
+#define FORM_OF_FileResize {49, "nn", true}
+#define FORM_OF_FileZero {50, "nnn", true}
+#define FORM_OF_FileStored {51, "nnnb", true}
+#define FORM_OF_FileSync {52, "nnnnn", true}

@@ -38,6 +38,10 @@ Address stack_pointer(const Registers *registers) {
   return registers->rsp;
 }
 
+void move_stack(Registers *registers, Address top) {
+  registers->rsp = top;
+}
+
 Address frame_pointer(const Registers *registers) {
   return registers->rbp;
 }

@@ -1,0 +1,52 @@
+import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import type { ProcessFiles } from '../../../backends/sim/files/process-files.js';
+import { orUndefined } from '../../../core/kernel/thrown.js';
+import { followLinks } from '../follow-links.js';
+import { type Launch, pathOnMachine } from '../launch.js';
+
+const TYPE = { mask: 0o170000, link: 0o120000 } as const;
+
+/** The files as a node sees them: its own disk in front of the machine or the image. Looking changes no event. */
+export class NodeView {
+  constructor(
+    private readonly launch: Launch,
+    private readonly disk: Pick<ProcessFiles, 'peek'>,
+  ) {}
+
+  realPath(path: string): string {
+    return followLinks(path, (each) => this.targetOf(each));
+  }
+
+  onMachine(path: string): string {
+    return pathOnMachine(this.launch, this.realPath(path));
+  }
+
+  isOnDisk(path: string): boolean {
+    return this.disk.peek(this.realPath(path)) !== undefined;
+  }
+
+  /** Empty if there is no such file. */
+  textOf(path: string): string {
+    return this.textOnDisk(this.realPath(path)) ?? orUndefined(() => readFileSync(this.onMachine(path), 'utf8')) ?? '';
+  }
+
+  /** In the order in which the node lists them. */
+  namesIn(folder: string): string[] {
+    const own = this.disk.peek(this.realPath(folder));
+    const others = orUndefined(() => readdirSync(this.onMachine(folder))) ?? [];
+    return [...new Set([...(own?.kind === 'folder' ? own.current.keys() : []), ...others])].sort();
+  }
+
+  private textOnDisk(path: string): string | undefined {
+    const own = this.disk.peek(path);
+    return own?.kind === 'file' ? Buffer.from(own.current.written).toString() : undefined;
+  }
+
+  private targetOf(path: string): string | undefined {
+    const own = this.disk.peek(path);
+    if (own) return ((own.mode ?? 0) & TYPE.mask) === TYPE.link ? this.textOnDisk(path) : undefined;
+    const file = pathOnMachine(this.launch, path);
+    const isLink = orUndefined(() => lstatSync(file, { throwIfNoEntry: false }))?.isSymbolicLink();
+    return this.launch.links?.[path] ?? (isLink ? readlinkSync(file) : undefined);
+  }
+}
