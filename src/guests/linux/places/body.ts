@@ -1,3 +1,5 @@
+export type Range = readonly [from: number, to: number];
+
 /** A function as the source has it. */
 export interface Declared {
   readonly name: string;
@@ -5,8 +7,16 @@ export interface Declared {
   readonly line?: number | undefined;
 }
 
+/** The machine code of a function, inlined or not. */
+export interface Compiled extends Declared {
+  /** Present if it polls the future of an `async fn` or an `async` block of Rust. */
+  readonly polls?: { readonly kind: 'fn' | 'block'; readonly ranges: readonly Range[] } | undefined;
+  /** Finds the addresses at which a call begins. Default: its first address. */
+  readonly entries?: (() => readonly number[]) | undefined;
+}
+
 /** One piece of machine code with an entry. */
-export interface Body extends Declared {
+export interface Body extends Compiled {
   readonly address: number;
   /** 0 if it is not known. */
   readonly size: number;
@@ -14,9 +24,13 @@ export interface Body extends Declared {
   readonly inlined?: readonly Inlined[] | undefined;
 }
 
-export interface Inlined extends Declared {
+export interface Inlined extends Compiled {
   /** Where each stretch of its instructions begins, the entry first. Empty if the compiler has left none. */
   readonly addresses: readonly number[];
   /** The bytes of its instructions. */
   readonly size: number;
+}
+
+export function isInside(ranges: readonly Range[], address: number): boolean {
+  return ranges.some(([from, to]) => from <= address && address < to);
 }

@@ -6,6 +6,8 @@ export interface Code {
   readonly bodies: readonly Body[];
   /** All that a call may lead to, with the names of their symbols: also those of a statically linked library of C. */
   readonly callees: readonly Body[];
+  /** The addresses of the functions that are known by their names to take a lock, or to await one. */
+  readonly namedLocks?: ReadonlySet<number>;
   nameOf(declared: Declared): string;
   /** This and the next take a function under the name that `nameOf` gives it. */
   packageOf(declared: Declared): string;

@@ -1,5 +1,6 @@
 // The encodings of DWARF 2 to 5, for addresses of 64 bits and offsets of 32. Sections are those of the DWARF 5 standard.
 import { posix } from 'node:path';
+import type { Range } from './body.js';
 import { Cursor } from './cursor.js';
 import { type Elf, textAt, wordAt } from './elf.js';
 
@@ -31,8 +32,6 @@ export interface Value {
   readonly form: number;
   readonly number: number;
 }
-
-export type Range = readonly [from: number, to: number];
 
 export type Sections = Readonly<
   Record<'info' | 'abbrev' | 'str' | 'line' | 'line_str' | 'str_offsets' | 'addr' | 'ranges' | 'rnglists', Buffer>

@@ -1,7 +1,7 @@
 // Reads from DWARF where functions are declared, and where they are inlined.
-import type { Body, Declared, Inlined } from './body.js';
+import { type Body, type Compiled, type Inlined, isInside, type Range } from './body.js';
 import { Cursor } from './cursor.js';
-import { IMPLICIT_FORM, type Range, readForm, type Sections, sectionsOf, Unit, type Value } from './dwarf-values.js';
+import { IMPLICIT_FORM, readForm, type Sections, sectionsOf, Unit, type Value } from './dwarf-values.js';
 import type { Elf } from './elf.js';
 
 const TAG = { inlined: 0x1d, subprogram: 0x2e, namespace: 0x39 } as const;
@@ -89,7 +89,7 @@ export function readDwarf(elf: Elf): Dwarf {
     const { subprograms, ranges, isSplit } = readUnits(sections);
     const bodies = [...subprograms.values()].flatMap((entry) => bodyOf(entry, subprograms) ?? []);
     if (elf.section('.gnu_debugaltlink')) return { ...none, bodies, obstacle: OBSTACLES.shared };
-    const covers = (address: number): boolean => ranges.some(([from, to]) => from <= address && address < to);
+    const covers = (address: number): boolean => isInside(ranges, address);
     return { bodies, covers, obstacle: isSplit ? OBSTACLES.split : undefined };
   } catch {
     return { ...none, obstacle: OBSTACLES.form };
@@ -101,15 +101,14 @@ function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>): Body | undefined
   const [first] = ranges;
   if (!first) return undefined;
   // What is left of a function that the linker has dropped may point anywhere.
-  const isInside = (address: number): boolean => ranges.some(([from, to]) => from <= address && address < to);
   const inlined = entry.calls.map((call): Inlined => {
-    const own = rangesOf(call).filter(([from]) => isInside(from));
+    const own = rangesOf(call).filter(([from]) => isInside(ranges, from));
     const size = own.reduce((sum, [from, to]) => sum + to - from, 0);
-    return { ...declared(call, all), addresses: own.map(([from]) => from), size };
+    return { ...declared(call, all, own), addresses: own.map(([from]) => from), size };
   });
   // Without a name, an inlined call could be of any function.
   const isWhole = inlined.every(({ name }) => name !== '');
-  return { ...declared(entry, all), address: first[0], size: first[1] - first[0], ...(isWhole && { inlined }) };
+  return { ...declared(entry, all, ranges), address: first[0], size: first[1] - first[0], ...(isWhole && { inlined }) };
 }
 
 function rangesOf({ unit, values }: Entry): Range[] {
@@ -119,7 +118,7 @@ function rangesOf({ unit, values }: Entry): Range[] {
 }
 
 /** An entry refers to the function that it is an instance of, and that to its declaration. */
-function declared(first: Entry, all: ReadonlyMap<number, Entry>): Declared {
+function declared(first: Entry, all: ReadonlyMap<number, Entry>, ranges: readonly Range[]): Compiled {
   const chain = [first];
   for (const { unit, values } of chain) {
     const value = values.get(AT.origin) ?? values.get(AT.specification);
@@ -134,9 +133,14 @@ function declared(first: Entry, all: ReadonlyMap<number, Entry>): Declared {
   // `-gline-tables-only` names no declarations. A function lies where its calls are, or else probably near its caller.
   const near = first.callsFrom ?? first.values.get(AT.callFile)?.number;
   const guess = near === undefined || text(AT.linkageName) ? undefined : first.unit.files[near];
+  // Most of what Rust inlines is of its standard library.
+  const isFar = first.callsFrom === undefined && guess?.endsWith('.rs');
+  const name = text(AT.name);
+  const kind = (['fn', 'block'] as const).find((each) => name?.startsWith(`{async_${each}#`));
   return {
-    name: text(AT.linkageName) ?? scopedName(chain.at(-1) as Entry, text(AT.name)),
-    file: find(AT.file, ({ number }, unit) => unit.files[number]) ?? guess,
+    name: text(AT.linkageName) ?? scopedName(chain.at(-1) as Entry, name),
+    polls: kind && { kind, ranges },
+    file: find(AT.file, ({ number }, unit) => unit.files[number]) ?? (isFar ? undefined : guess),
     line: find(AT.line, ({ number }) => number),
   };
 }

@@ -27,22 +27,47 @@ const FORMS = [
 
 const BYTES: Readonly<Record<string, number>> = { b: 1, B: 1, g: 1, w: 2, e: 3, j: 4, o: 8 };
 
+/** An instruction of x64. `from` and `to` are offsets in the code. */
+export interface Decoded {
+  readonly from: number;
+  readonly to: number;
+  /** With the number of its map in the second byte: 0x184 is `0F 84`. */
+  readonly opcode: number;
+  /** The bytes ModR/M, SIB and REX. Each is 0 if the instruction has none. */
+  readonly operand: number;
+  readonly index: number;
+  readonly extension: number;
+  readonly isLocked: boolean;
+}
+
+/** @param start the address of `code`, where an instruction begins */
+export function instructionsOfX64(code: Buffer, start: number): Instruction[] {
+  const found: Instruction[] = [];
+  for (const { from, to, opcode, operand, isLocked } of decodeX64(code)) {
+    const address = start + from;
+    const isIndirect = opcode === 0xff && (operand === 0x15 || operand === 0x25);
+    if (isIndirect || opcode === 0xe8 || opcode === 0xe9)
+      found.push({ kind: isIndirect ? 'indirect' : 'call', address, target: start + to + code.readInt32LE(to - 4) });
+    else if (isLocked && (opcode === 0x1b0 || opcode === 0x1b1)) found.push({ kind: 'swap', address, target: 0 });
+  }
+  return found;
+}
+
 /**
  * A trap inside an instruction would break the program. So this reads one instruction after the other, and gives none if
  * it meets an unknown one.
- *
- * @param start the address of `code`, where an instruction begins
  */
-export function instructionsOfX64(code: Buffer, start: number): Instruction[] {
-  const found: Instruction[] = [];
+export function decodeX64(code: Buffer): Decoded[] {
+  const found: Decoded[] = [];
   let at = 0;
   const next = (): number => code[at++] ?? 0;
   while (at < code.length) {
-    const address = start + at;
-    let [opcode, map, size, isLocked] = [next(), 0, 4, false];
+    const from = at;
+    let [opcode, map, size, index, extension, isLocked] = [next(), 0, 4, 0, 0, false];
     for (; FORMS[0]?.[opcode] === 'p'; opcode = next()) {
       isLocked ||= opcode === 0xf0;
       if (opcode === 0x66) size = 2;
+      if ((opcode & 0xf0) === 0x40) extension = opcode;
       if ((opcode & 0xf8) === 0x48) size = 8;
     }
     if (opcode === 0x0f) {
@@ -58,16 +83,15 @@ export function instructionsOfX64(code: Buffer, start: number): Instruction[] {
     if (form === 'x') return at < code.length ? [] : found;
     const operand = 'mBZgG'.includes(form) ? next() : undefined;
     if (operand !== undefined && operand < 0xc0) {
-      const base = (operand & 7) === 4 ? next() & 7 : operand & 7;
+      const hasIndex = (operand & 7) === 4;
+      if (hasIndex) index = next();
+      const base = (hasIndex ? index : operand) & 7;
       at += operand >= 0x80 ? 4 : operand >= 0x40 ? 1 : base === 5 ? 4 : 0;
     }
     const hasNumber = !'gG'.includes(form) || ((operand ?? 0) & 0x30) === 0;
     if (hasNumber) at += form === 'v' ? size : 'zZG'.includes(form) ? Math.min(4, size) : (BYTES[form] ?? 0);
     if (at > code.length) break;
-    const isIndirect = map === 0 && opcode === 0xff && (operand === 0x15 || operand === 0x25);
-    if (isIndirect || (map === 0 && form === 'j'))
-      found.push({ kind: isIndirect ? 'indirect' : 'call', address, target: start + at + code.readInt32LE(at - 4) });
-    else if (isLocked && map === 1 && (opcode & 0xfe) === 0xb0) found.push({ kind: 'swap', address, target: 0 });
+    found.push({ from, to: at, opcode: 256 * map + opcode, operand: operand ?? 0, index, extension, isLocked });
   }
   return found;
 }

@@ -2,8 +2,10 @@
 import { firstAt } from '../../../core/kernel/binary-search.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Body } from './body.js';
-import { type Elf, holds, textAt, wordAt } from './elf.js';
+import type { Code } from './code.js';
+import { type Elf, holds } from './elf.js';
 import { type Instruction, instructionsOfArm64, instructionsOfX64 } from './instructions.js';
+import { linkedFunctions } from './symbols.js';
 
 /** `pthread_mutex_lock`, `pthread_rwlock_rdlock`, `mtx_lock` and their like, and what gcc calls on arm64 for a swap. */
 const LOCKS = /(mutex|rwlock|spin|mtx)_\w*lock$|^__aarch64_cas\d_acq|^sync\.\(\*RWMutex\)\.R?Lock$/;
@@ -21,20 +23,22 @@ const READERS_LOCK = 'sync.(*RWMutex).RLock';
 const WRAPPER = { bytes: 192, calls: 4 } as const;
 
 const STUB_BYTES = 16;
-const RELOCATION = { sectionType: 4, bytes: 24, symbolBytes: 24 } as const;
 
 /**
  * Returns the function that lists the addresses at which a body takes a lock: it makes a compare-and-swap, or calls a
- * function that begins with a lock.
+ * function that begins with a lock. Its other calls of `namedLocks` come last.
  *
- * @param all the functions of the file, also those of a statically linked library
- * @param own the addresses of those that have sites
+ * @param own the addresses of the functions that have sites
  */
-export function lockFinder(elf: Elf, all: readonly Body[], own: ReadonlySet<number>): (body: Body) => number[] {
+export function lockFinder(
+  elf: Elf,
+  { callees, namedLocks }: Code,
+  own: ReadonlySet<number>,
+): (body: Body) => number[] {
   const text = elf.section('.text');
   const sections = elf.sections.filter((each) => each === text || each.name.startsWith('.plt'));
   const codes = sections.map((section) => ({ ...section, bytes: elf.bytesOf(section) }));
-  const byAddress = new Map(all.map((body) => [body.address, body]));
+  const byAddress = new Map(callees.map((body) => [body.address, body]));
   const starts = [...byAddress.keys()].sort((left, right) => left - right);
   const linked = linkedFunctions(elf);
   const wrappers = new Map<string, boolean>();
@@ -74,23 +78,15 @@ export function lockFinder(elf: Elf, all: readonly Body[], own: ReadonlySet<numb
     return isOpen && locksIn(body, WRAPPER.bytes, calls - 1).length > 0;
   };
 
-  return (body) => locksIn(body, Number.POSITIVE_INFINITY, WRAPPER.calls).sort((left, right) => left - right);
-}
+  const namedIn = ({ address, size }: Body): number[] =>
+    (namedLocks?.size ? instructionsIn(address, size) : [])
+      .filter(({ kind, target }) => namedLocks?.has(kind === 'indirect' ? Number(linked.get(target)) : target))
+      .map((each) => each.address);
 
-/** By the address at which the loader stores a function's address: that address, or the name if it is in another file. */
-function linkedFunctions(elf: Elf): Map<number, number | string> {
-  const linked = new Map<number, number | string>();
-  const tables = elf.sections.filter(({ name }) => name.startsWith('.got'));
-  const [symbols, names] = [elf.bytesOf('.dynsym'), elf.bytesOf('.dynstr')];
-  for (const section of elf.sections.filter(({ type }) => type === RELOCATION.sectionType)) {
-    const rows = elf.bytesOf(section);
-    for (let at = 0; at + RELOCATION.bytes <= rows.length; at += RELOCATION.bytes) {
-      const [slot, symbol] = [wordAt(rows, at), RELOCATION.symbolBytes * rows.readUInt32LE(at + 12)];
-      if (!tables.some((table) => holds(table, slot))) continue;
-      if (symbol === 0) linked.set(slot, wordAt(rows, at + 16));
-      else if (symbols.readUInt16LE(symbol + 6) !== 0) linked.set(slot, wordAt(symbols, symbol + 8));
-      else linked.set(slot, textAt(names, symbols.readUInt32LE(symbol)));
-    }
-  }
-  return linked;
+  const known = new Map<Body, number[]>();
+  return (body) =>
+    getOrAdd(known, body, () => {
+      const taken = locksIn(body, Number.POSITIVE_INFINITY, WRAPPER.calls).sort((left, right) => left - right);
+      return [...new Set([...taken, ...namedIn(body)])];
+    });
 }

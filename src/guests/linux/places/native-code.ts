@@ -9,10 +9,11 @@ import type { Elf } from './elf.js';
 import { linkedRuntime } from './linked-runtime.js';
 import { isRustSymbol, namer } from './native-names.js';
 import { isOfConsensus, type Origin, originOfSource } from './own-code.js';
+import { withRust } from './rust/rust-code.js';
 import { symbolBodies, unwoundAddresses } from './symbols.js';
 
 /** Closures and initializers have no name in the source, so a report does not list them. */
-const UNNAMED = /\{\{?(closure|lambda|shim|vtable)|<lambda\(|^_GLOBAL__/;
+const UNNAMED = /\{\{?(closure|async|lambda|shim|vtable)|<lambda\(|^_GLOBAL__/;
 
 /** The namespaces and crates of the standard libraries, and the names that C reserves. */
 const STANDARD_SCOPE =
@@ -70,7 +71,7 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
   }
   const isStrippedRust = !symbols.some(({ name }) => name === 'main') && mentioned.some(isOfRustc);
 
-  return {
+  const code: Code = {
     bodies,
     callees,
     nameOf,
@@ -78,7 +79,6 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
     originOf({ name, file }) {
       if (file !== undefined) return ofSource(file);
       if (STANDARD_FUNCTION.test(name) || (rustMain && name === 'main')) return 'standard';
-      if (rustMain && !name.includes('::')) return { library: 'code in C', part: name };
       return originOfName(name, libraries);
     },
     isListed: (name) => !UNNAMED.test(name) && !isNameless(name),
@@ -88,12 +88,13 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
       const names = [...new Set(bare.map(nameOf))].filter((name) => !isNameless(name));
       const flag =
         isStrippedRust || bare.some(isRust)
-          ? "`debug = true` and `strip = false` in Cargo's profile, or with `rustc -g`"
+          ? '`debug = true` and `strip = false` under `[profile.release]` in Cargo.toml, or with `rustc -g`'
           : '`-g`, and do not strip it';
       const isStripped = !elf.section('.symtab') && !debug.section('.symtab');
       return [describeUnseen(binary, dwarf, { names, flag, isStripped, isPart: bare.length < counted.length })];
     },
   };
+  return ofRust.size > 0 ? withRust(code, { elf, binary, isRust, hasRustMain: rustMain !== undefined }) : code;
 }
 
 /** The sources that the file's assertions and panics name. They tell of its libraries even without debug information. */

@@ -3,8 +3,11 @@ import { posix } from 'node:path';
 import { wordsOf } from '../../../core/ports/function-names.js';
 import type { Declared } from './body.js';
 
-/** `standard`: of the language or its compiler. `part`: the source file, package or namespace within the library. */
-export type Origin = 'own' | 'standard' | { readonly library: string; readonly part: string };
+/**
+ * `standard`: of the language or its compiler. `boilerplate`: it never counts, but a fault may name it. `part`: the source
+ * file, package or namespace within the library.
+ */
+export type Origin = 'own' | 'standard' | 'boilerplate' | { readonly library: string; readonly part: string };
 
 /** A library counts like the program's own code if it has a part with such a name. */
 const OF_CONSENSUS = /\b(lib)?(raft|paxos|consensus|wal)\b/;

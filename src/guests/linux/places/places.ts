@@ -6,7 +6,7 @@ import { getOrAdd } from '../../../core/kernel/maps.js';
 import { cachedByFiles } from '../../../core/modules/disk-cache.js';
 import { functionsNamed, lockName, lockOf } from '../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
-import type { Declared } from './body.js';
+import { type Declared, isInside } from './body.js';
 import type { Code } from './code.js';
 import { Elf } from './elf.js';
 import { goCode, whyNoGoCode } from './go-code.js';
@@ -145,7 +145,9 @@ function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candi
   for (const { library } of origins) sizes.set(library, (sizes.get(library) ?? 0) + 1);
   const parts = new Map(origins.map(({ library, part }) => [part, library]));
   for (const [part, library] of parts) if (isOfConsensus(part)) sizes.delete(library);
-  const chosen = all.filter(({ origin }) => origin === 'own' || (origin !== 'standard' && !sizes.has(origin.library)));
+  const chosen = all.filter(
+    ({ origin }) => origin === 'own' || (typeof origin !== 'string' && !sizes.has(origin.library)),
+  );
   if (chosen.length > MOST_FUNCTIONS) {
     const limit = `${binary} is large, so Assay counts only functions and source files whose names suggest replication or storage. To choose others, set \`packages\` in the adapter.`;
     return { chosen: chosen.filter(isCentral), limits: [limit] };
@@ -158,6 +160,7 @@ function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candi
 
 function isInPackages(each: Candidate, packages: readonly string[], code: Code, binary: string): boolean {
   const { file = '', origin } = each;
+  if (origin === 'boilerplate') return false;
   const source = origin === 'standard' || file.endsWith('.go') ? '' : posix.basename(file);
   const holders = [binary, code.packageOf(each), source, typeof origin === 'string' ? '' : origin.library];
   return packages.some((part) => holders.some((holder) => isNamedBy(part, holder)));
@@ -194,32 +197,43 @@ function collect(
     if (!site[role].includes(name)) site[role].push(name);
     sites.set(offset, site);
   };
+  const markLocks = (name: string, addresses: readonly number[]): void => {
+    for (const [index, address] of addresses.entries()) {
+      const lock = lockName(name, index + 1);
+      functions.set(lock, { ...(functions.get(name) as CodeFunction), name: lock, isListed: false });
+      mark(address, 'begins', lock);
+    }
+  };
 
   // Compilers inline within a file of C or a package, and seldom from code with debug information into code without.
   const hiding = new Set<string>();
   const large = new Set<string>();
   const chosen = code.bodies.map((body) => ({ body, name: add(body) }));
   const addresses = new Set(chosen.flatMap(({ body, name }) => (name === undefined ? [] : body.address)));
-  const locksIn = lockFinder(elf, code.callees, addresses);
+  const locksIn = lockFinder(elf, code, addresses);
   for (const { body, name } of chosen) {
     if (name === undefined) continue;
-    mark(body.address, 'begins', name);
+    for (const address of body.entries?.() ?? [body.address]) mark(address, 'begins', name);
     if (body.size > TINY.body) large.add(name);
-    const own = functions.get(name) as CodeFunction;
-    if (!body.inlined) hiding.add(own.package);
-    for (const [index, address] of locksIn(body).entries()) {
-      const lock = lockName(name, index + 1);
-      functions.set(lock, { ...own, name: lock, isListed: false });
-      mark(address, 'begins', lock);
-    }
+    if (!body.inlined) hiding.add((functions.get(name) as CodeFunction).package);
+    markLocks(name, locksIn(body));
   }
-  for (const { address: host, inlined = [] } of code.bodies) {
-    for (const call of inlined) {
+  for (const host of code.bodies) {
+    for (const call of host.inlined ?? []) {
       const name = add(call);
       if (name === undefined) continue;
-      mark(host, 'hosts', name);
-      if (call.size > TINY.inlined) large.add(name);
-      for (const [at, address] of call.addresses.entries()) mark(address, at === 0 ? 'begins' : 'within', name);
+      const { entries, polls, size } = call;
+      if (size > TINY.inlined) large.add(name);
+      if (!entries || size <= TINY.inlined) mark(host.address, 'hosts', name);
+      const begins = entries?.() ?? call.addresses.slice(0, 1);
+      for (const address of begins) mark(address, 'begins', name);
+      for (const address of call.addresses) if (!begins.includes(address)) mark(address, 'within', name);
+      // A whole task may be inlined into its executor, whose locks do not count.
+      if (polls)
+        markLocks(
+          name,
+          locksIn(host).filter((address) => isInside(polls.ranges, address)),
+        );
     }
   }
 

@@ -5,6 +5,7 @@ import { Elf, holds, textAt, wordAt } from './elf.js';
 
 const SYMBOL_TABLES: readonly number[] = [2, 11];
 const SYMBOL = { bytes: 24, function: 2, file: 4, local: 0, weak: 2 } as const;
+const RELOCATION = { sectionType: 4, bytes: 24, symbolBytes: 24 } as const;
 
 export interface SymbolBody extends Body {
   /** The source or object that it comes from. Only a local symbol tells. */
@@ -36,6 +37,24 @@ export function symbolBodies(elf: Elf): SymbolBody[] {
     }
     return bodies;
   });
+}
+
+/** By the address at which the loader stores a function's address: that address, or the name if it is in another file. */
+export function linkedFunctions(elf: Elf): Map<number, number | string> {
+  const linked = new Map<number, number | string>();
+  const tables = elf.sections.filter(({ name }) => name.startsWith('.got'));
+  const [symbols, names] = [elf.bytesOf('.dynsym'), elf.bytesOf('.dynstr')];
+  for (const section of elf.sections.filter(({ type }) => type === RELOCATION.sectionType)) {
+    const rows = elf.bytesOf(section);
+    for (let at = 0; at + RELOCATION.bytes <= rows.length; at += RELOCATION.bytes) {
+      const [slot, symbol] = [wordAt(rows, at), RELOCATION.symbolBytes * rows.readUInt32LE(at + 12)];
+      if (!tables.some((table) => holds(table, slot))) continue;
+      if (symbol === 0) linked.set(slot, wordAt(rows, at + 16));
+      else if (symbols.readUInt16LE(symbol + 6) !== 0) linked.set(slot, wordAt(symbols, symbol + 8));
+      else linked.set(slot, textAt(names, symbols.readUInt32LE(symbol)));
+    }
+  }
+  return linked;
 }
 
 /** Where functions begin according to the table for unwinding, which stripped files keep. */

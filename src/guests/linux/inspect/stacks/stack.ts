@@ -70,7 +70,7 @@ export function stackOfThread(program: Program, thread: Thread, frames: readonly
 /** As for coverage, a library for consensus counts as the program's own. */
 export function ownerOf(origin: Origin): Frame['owner'] {
   if (origin === 'standard') return 'runtime';
-  return origin === 'own' || isOfConsensus(origin.part) ? 'program' : 'library';
+  return typeof origin === 'string' || isOfConsensus(origin.part) ? 'program' : 'library';
 }
 
 /** A frame of C, C++ or Rust, with what is known of it. */

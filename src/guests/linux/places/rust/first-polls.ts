@@ -1,0 +1,106 @@
+// Finds where the body of an `async fn` begins.
+//
+// The function that polls a future first branches on the future's state: 0 begins the body, 1 panics because the body has
+// returned, and later states resume after an `.await`. Where that function is inlined, the compiler often knows that the
+// state is 0, and jumps past the branch. So the first address of the code is passed at each poll, or at no call at all.
+import { getOrAdd } from '../../../../core/kernel/maps.js';
+import { type Body, type Compiled, isInside, type Range } from '../body.js';
+import { type Elf, holds } from '../elf.js';
+import { type Flow, flowOfX64, type Step } from '../flow.js';
+import { linkedFunctions } from '../symbols.js';
+
+const POLLED_AFTER_RETURN = /panic_const_async_fn_resumed(?!_)/;
+const NEVER_RETURNS = /4core9panicking|_fail(ed)?(17h|$)|handle_alloc_error|raw_vec12handle_error|^_Unwind_Resume$/;
+/** From a branch on the state to its panic. */
+const MOST_STEPS = 8;
+
+/** The ways through a function if no future is ever resumed. */
+interface Paths {
+  readonly next: ReadonlyMap<number, readonly number[]>;
+  /** For each branch on a state along those ways, where it leads in state 0. */
+  readonly beginnings: ReadonlyMap<number, number>;
+}
+
+/**
+ * Returns the function that lists where a future's first poll enters its body. If it cannot follow the machine code, it
+ * lists the start of each stretch of that code.
+ */
+export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body, poll: Compiled) => number[] {
+  const [codeFrom, constantsFrom] = [readerOf(elf, '.text'), readerOf(elf, '.rodata')];
+  const names = new Map(callees.map(({ address, name }) => [address, name]));
+  const linked = linkedFunctions(elf);
+  const calleeOf = ({ call }: Step): string => {
+    const callee = call?.kind === 'indirect' ? linked.get(call.target) : call?.target;
+    return (typeof callee === 'number' ? names.get(callee) : callee) ?? '';
+  };
+  const flowOf = ({ address, size }: Body): Flow =>
+    elf.isArm64 ? new Map() : flowOfX64(codeFrom(address).subarray(0, size), address, constantsFrom);
+  const known = new Map<Body, Paths>();
+
+  return (host, poll) => {
+    const { next, beginnings } = getOrAdd(known, host, () => pathsIn(flowOf(host), host.address, calleeOf));
+    const ranges = rangesOf(poll);
+    // An inlined call comes after the one that it lies in.
+    const innermostAt = (address: number): Compiled =>
+      host.inlined?.findLast((each) => isInside(rangesOf(each), address)) ?? host;
+    const isOwn = (address: number): boolean => isInside(ranges, address);
+    const waysFrom = (address: number): readonly number[] => next.get(address) ?? [];
+    const pastState = (entry: number): number => {
+      // The instructions of the caller may lie in between.
+      const ahead = walk(entry, (address) =>
+        isOwn(address) || waysFrom(address).length === 1 ? waysFrom(address) : [],
+      );
+      const branch = ahead.find((address) => beginnings.has(address));
+      return branch !== undefined && innermostAt(branch) === poll ? (beginnings.get(branch) as number) : entry;
+    };
+    const entries = walk(host.address, (address) => (isOwn(address) ? [] : waysFrom(address))).filter(isOwn);
+    return entries.length > 0 ? entries.map(pastState) : ranges.map(([from]) => from);
+  };
+}
+
+function pathsIn(flow: Flow, start: number, calleeOf: (step: Step) => string): Paths {
+  const panics = (address: number, steps = MOST_STEPS): boolean => {
+    const step = flow.get(address);
+    if (!step || steps === 0) return false;
+    if (step.call) return POLLED_AFTER_RETURN.test(calleeOf(step));
+    return step.next.length === 1 && panics(step.next[0] as number, steps - 1);
+  };
+  /** Without a jump table, the state is compared several times in a row. */
+  const testsState = (address: number, steps = MOST_STEPS): boolean => {
+    const { next = [], comparesRegister = false } = flow.get(address) ?? {};
+    if (steps === 0 || (next.length < 2 && !comparesRegister)) return false;
+    // The compiler may have proved that the states 1 and 2 never occur.
+    if (next.length > 3 && next[1] === next[2] && flow.get(next[1] as number)?.next.length === 0) return true;
+    return next.some((each) => panics(each) || (next.length <= 2 && testsState(each, steps - 1)));
+  };
+
+  const [next, beginnings] = [new Map<number, readonly number[]>(), new Map<number, number>()];
+  walk(start, (address) => {
+    const step = flow.get(address);
+    let ways = !step || NEVER_RETURNS.test(calleeOf(step)) ? [] : step.next;
+    if (ways.length > 1 && testsState(address)) {
+      const [first] = ways as [number];
+      if (!testsState(first)) beginnings.set(address, first);
+      ways = [first];
+    }
+    next.set(address, ways);
+    return ways;
+  });
+  return { next, beginnings };
+}
+
+/** Visits each address that can be reached, once. */
+function walk(start: number, nextOf: (address: number) => readonly number[]): number[] {
+  const reached = new Set([start]);
+  for (const address of reached) for (const next of nextOf(address)) reached.add(next);
+  return [...reached];
+}
+
+function rangesOf({ polls }: Compiled): readonly Range[] {
+  return polls?.ranges ?? [];
+}
+
+function readerOf(elf: Elf, name: string): (address: number) => Buffer {
+  const [section, bytes] = [elf.section(name), elf.bytesOf(name)];
+  return (address) => bytes.subarray(section && holds(section, address) ? address - section.address : bytes.length);
+}
