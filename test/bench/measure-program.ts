@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -56,4 +57,14 @@ export async function measureValid(args: readonly string[], cwd?: string): Promi
   if (exitCode !== 0) throw new Error(`assay ${args.join(' ')} exits with ${exitCode}: ${output}`);
   console.log(`${processorS.toFixed(1)} s of processor time, ${realS.toFixed(1)} s of real time, ${megabytes} MB`);
   return measured;
+}
+
+/** Each build of Assay gets its own folder, so that a changed search never resumes the campaigns of another. */
+export function hashOfBuild(checkout: string): string {
+  const dist = join(checkout, 'dist');
+  if (!existsSync(dist)) throw new Error(`${checkout} is not built. Run \`npm ci\` there.`);
+  const hash = createHash('sha256');
+  for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }).sort())
+    if (file.endsWith('.js')) hash.update(readFileSync(join(dist, file)));
+  return hash.digest('hex').slice(0, 12);
 }

@@ -1,9 +1,7 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../src/core/kernel/errors.js';
 import { groupBy } from '../../src/core/kernel/maps.js';
-import { WORKING_TREE } from './measure-program.js';
+import { hashOfBuild, WORKING_TREE } from './measure-program.js';
 import { type Bug, loadBugs } from './released/bug.js';
 import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
 import { type Choice, choose, USAGE } from './released/choice.js';
@@ -80,14 +78,4 @@ async function measure(
 
 function printRow(title: string, cells: readonly string[]): void {
   console.log(`  ${title.padEnd(24)}${cells.map((cell) => cell.padStart(14)).join('')}`);
-}
-
-/** Each build of Assay gets its own folder, so that a changed search never resumes the campaigns of another. */
-function hashOfBuild(checkout: string): string {
-  const dist = join(checkout, 'dist');
-  if (!existsSync(dist)) throw new Error(`${checkout} is not built. Run \`npm ci\` there.`);
-  const hash = createHash('sha256');
-  for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }).sort())
-    if (file.endsWith('.js')) hash.update(readFileSync(join(dist, file)));
-  return hash.digest('hex').slice(0, 12);
 }

@@ -31,9 +31,14 @@ const SLACK = 20;
 /**
  * Runs `assay hunt` with one job, and interrupts it once it tells a violation or has used the processor time.
  *
+ * @param isWanted whether a violation of this rule is a find. The hunt goes on after the others.
  * @throws Error if the hunt left no record, or ended by itself
  */
-export async function huntUntilFound(args: readonly string[], { cwd, results, limitS }: Place): Promise<LimitedHunt> {
+export async function huntUntilFound(
+  args: readonly string[],
+  { cwd, results, limitS }: Place,
+  isWanted: (rule: string) => boolean = () => true,
+): Promise<LimitedHunt> {
   const flags = ['--jobs', '1', '--budget', `${SLACK * limitS}s`, '--results', results];
   const command = [join(WORKING_TREE, 'dist/src/cli/main.js'), 'hunt', ...args, ...flags];
   const hunt = execa(process.execPath, command, { cwd, reject: false, all: true, env: { NO_COLOR: '1' } });
@@ -44,7 +49,7 @@ export async function huntUntilFound(args: readonly string[], { cwd, results, li
   const measure = () => Math.max(usedS, treeCpuSeconds(pid));
   hunt.stderr.on('data', (chunk: Buffer) => {
     printed += chunk;
-    if (/^invalid: /im.test(printed)) toldS ??= measure();
+    if (printed.match(/(?<=^invalid: )\S+(?= )/gim)?.some(isWanted)) toldS ??= measure();
   });
 
   const isRunning = () => hunt.exitCode === null && hunt.signalCode === null;

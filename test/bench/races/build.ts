@@ -9,7 +9,7 @@ export type Variant = 'unplanted' | 'planted' | 'widened';
 
 const PROGRAMS = join(WORKING_TREE, 'src/systems/programs');
 
-/** A sleep takes 100 ms. It spares the first two seconds of a process in Rust, so that the node can start. */
+/** In Rust, the sleeps begin after two seconds, so that a node can start. */
 const STORES = {
   ratis: {
     library: { package: 'org.apache.ratis:ratis-server', release: '3.3.0' },

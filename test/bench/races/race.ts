@@ -11,3 +11,13 @@ export interface Race {
   /** The flags of an `assay run` that shows the harm, once a sleep has widened the window. */
   readonly trial: string;
 }
+
+const RULES: Readonly<Record<Race['harm'], RegExp>> = {
+  'wrong answers': /-read$|^lost|-cas|-append|-order$|not-linearizable|differ/,
+  'no answers': /^(outage|stuck.*|left-behind|not-following|not-recovered|no-leader|unanswered-request)$/,
+};
+
+/** Whether the race can break this rule. None crashes a node, which the libraries' own bugs do. */
+export function canBreak({ harm }: Race, rule: string): boolean {
+  return RULES[harm].test(rule);
+}
