@@ -174,6 +174,8 @@ export interface Kernel extends Equipment {
   readonly isOlderLinux: boolean;
   /** Whether JVMs get code locations and an archive of their classes. False for a schedule from before that. */
   readonly preparesJvms: boolean;
+  /** The adapter's choice of the code that has locations. */
+  readonly packages?: readonly string[] | undefined;
   /** See the run's option `pinsHost`. */
   readonly pinsHost: boolean;
   /** The outputs that take no time. See the run's option `freeLogs`. */

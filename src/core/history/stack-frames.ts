@@ -15,7 +15,7 @@ const MESSENGERS =
 
 const GO_LIBRARY =
   /^(bufio|bytes|container|context|crypto|database|encoding|fmt|hash|internal|io|iter|log|maps|math|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|time)[./]/;
-const JAVA_LIBRARY = /^(javax?|jdk|sun|kotlinx?|scala|clojure)\./;
+const JAVA_LIBRARY = /^(javax?|jdk|sun|kotlinx?|scala|clojure|assay\.Probe)\./;
 const PYTHON_LIBRARY = /^<frozen |\/lib(64)?\/python[\d.]+\/(?!(site|dist)-packages\/)/;
 const RUST_LIBRARY = /^(\/rustc\/|\/usr\/src\/rustc|library\/)/;
 const NATIVE_FILES = /(^|\/)(libc[.+-]|libm[.-]|libpthread|libstdc\+\+|libgcc|lib[at]san|ld-|linux-vdso)[^/]*$/;

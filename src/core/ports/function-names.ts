@@ -1,4 +1,4 @@
-// The names of functions in Go, C, C++ and Rust, as programs have them and as users type them.
+// The names of functions in Go, C, C++, Rust and Java, as programs have them and as users type them.
 
 /** `put<int>(char const*) const` has all three. */
 interface Part {
@@ -89,6 +89,8 @@ function plainSyntax(name: string): string {
     .replace(/\[abi:\w+\]|\(?anonymous namespace\)?::|->/g, '')
     .replace(/::<(?!impl\b)(?=.)/g, '<')
     .replace(/\{+closure(?:#(\d+))?\}+/g, (_, number?: string) => (number ? `closure<${number}>` : 'closure'))
+    .replace(/(?<=^|\.)<((?:cl)?init)>/, '$1!')
+    .replace(/(?<=\w)\$(?=[A-Z])/g, '.')
     .replaceAll('%2e', '.');
 }
 

@@ -15,7 +15,11 @@ export function overArchive(launch: Launch): Launch {
 }
 
 /** Tells the observer of a file that a program has used. */
-export function reportUse(observer: HostObserver, launch: Launch, used: Report<'usedFile'>): void {
+export function reportUse(
+  observer: HostObserver,
+  launch: Launch,
+  used: Pick<Report<'usedFile'>, 'named' | 'real' | 'isOwn' | 'isRead' | 'isListed'>,
+): void {
   const { image = '', mounted, links, isOfHarness } = launch;
   const { named, real, isOwn, isRead, isListed } = used;
   const use = isListed ? 'listed' : isRead ? 'read' : 'seen';

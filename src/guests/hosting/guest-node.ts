@@ -208,6 +208,7 @@ export class GuestNode extends SimNode {
       host,
       boot: this.lastBoot,
       caveats: this.caveats,
+      packages: this.cluster.packages,
       sight: this.cluster.sight,
       pinsHost: options.pinsHost,
       skipsIdleWakeups: options.skipsIdleWakeups,

@@ -51,6 +51,7 @@ export interface ProcessContext extends Equipment {
   readonly skipsIdleWakeups: boolean;
   readonly isOlderLinux: boolean;
   readonly preparesJvms: boolean;
+  readonly packages?: Kernel['packages'];
   readonly pinsHost: boolean;
   /** The time before its first turn. Default: 0. */
   readonly pauseUs?: Micros;
@@ -144,6 +145,7 @@ export class GuestProcess implements Machine {
       pinsHost: context.pinsHost,
       skipsIdleWakeups: context.skipsIdleWakeups,
       isOlderLinux: context.isOlderLinux,
+      packages: context.packages,
       preparesJvms: context.preparesJvms,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,

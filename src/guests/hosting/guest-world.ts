@@ -13,6 +13,8 @@ export interface GuestWorld {
   /** Present if the nodes have a file for their steps. */
   readonly steps?: WrittenSteps | undefined;
   readonly sight?: Sight | undefined;
+  /** The adapter's choice of the code that has locations. */
+  readonly packages?: readonly string[] | undefined;
   readonly volumes?: Volumes | undefined;
 }
 

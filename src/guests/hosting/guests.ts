@@ -76,10 +76,17 @@ export class Guests implements Population {
     };
     const steps = stepsReader(options, (event) => options.onTrace?.(event));
     const { guest, image } = nodeTraitsOf(options.system);
-    this.functions = options.seesFunctions
-      ? new Sight(world, (guest ?? image)?.packages, options.awaitedFunctions)
-      : undefined;
-    const context = { ...surroundings, steps, tcp, sight: this.functions, volumes: ties?.volumes, nodes: this.served };
+    const packages = (guest ?? image)?.packages;
+    this.functions = options.seesFunctions ? new Sight(world, packages, options.awaitedFunctions) : undefined;
+    const context = {
+      ...surroundings,
+      steps,
+      tcp,
+      packages,
+      sight: this.functions,
+      volumes: ties?.volumes,
+      nodes: this.served,
+    };
     this.cluster = context;
     this.role = roleIn(context);
     for (const { id, settings } of companions?.all ?? []) {

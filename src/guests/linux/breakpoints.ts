@@ -1,7 +1,9 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ProcessSight } from '../sight.js';
+import { SEEN_CACHE } from './jvm/cache.js';
 import { type Launch, pathOnMachine } from './launch.js';
+import { PROBE_FILES, probePlacesOf } from './places/java/probe-places.js';
 import { roleOf, runtimeOf } from './places/own-files.js';
 import { isNamedBy, NO_PLACES, type Places, placesOf, type Site } from './places/places.js';
 import type { Answer, Report } from './wire/messages.js';
@@ -10,11 +12,15 @@ import type { Wire } from './wire/wire.js';
 /** As in supervisor/entries/sites.c. */
 const INTEREST = { unwanted: 0, wantedOnce: 1, watched: 2 } as const;
 
+const UNPREPARED_JVM =
+  'Assay cannot see the methods of a JVM that the command `java` did not start, or under a schedule from an older Assay.';
+
 /** The simulator's side of the breakpoints in one node's process and its children. */
 export class Breakpoints {
   /** With the functions whose entries the supervisor asks about. */
   private readonly files: { readonly places: Places; readonly watched: Set<number> }[] = [];
   private hasRuntime = false;
+  private expectsProbes = false;
   private toldVersion = 0;
 
   constructor(
@@ -32,6 +38,11 @@ export class Breakpoints {
       for (const site of added) watched.add(site);
       if (added.length > 0) this.wire.send('watch', { file, sites: bytesOf(added) });
     }
+  }
+
+  /** Tells that a JVM is prepared. Its methods then come with the library of the probes. */
+  expectProbes(): void {
+    this.expectsProbes = true;
   }
 
   sitesOf(report: Report<'code'>): Answer {
@@ -72,13 +83,16 @@ export class Breakpoints {
     const { launch, sight } = this;
     const { packages } = sight.run;
     const onMachine = (each: string): string => pathOnMachine(launch, each);
+    if (path.startsWith(`${SEEN_CACHE}/`) && basename(path) === PROBE_FILES.library)
+      return probePlacesOf(onMachine(path));
     // A file on the node's own disk may have the path of another one on this machine.
     const status = statSync(onMachine(path), { throwIfNoEntry: false });
     const isOnMachine = status?.size === size && Math.floor(status.mtimeMs / 1000) === modifiedSeconds;
     const runtime = runtimeOf(path, isOnMachine ? onMachine(path) : undefined);
     if (runtime) {
       this.hasRuntime = true;
-      sight.run.limits.add(`Assay cannot see the functions of a program in ${runtime}.`);
+      if (runtime !== 'Java') sight.run.limits.add(`Assay cannot see the functions of a program in ${runtime}.`);
+      else if (!this.expectsProbes) sight.run.limits.add(UNPREPARED_JVM);
     }
     const isOfRuntime = runtime !== undefined || (this.hasRuntime && path.includes('.so'));
     const role = isOfRuntime ? undefined : roleOf(path, size, basename(path) === basename(launch.file));

@@ -11,18 +11,20 @@ import { announcingBuild } from '../../core/modules/builds.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 
-/** The paths of the compiled supervisor and its vDSO. */
+/** The paths of the compiled supervisor, its vDSO, and the library behind the probes in Java's classes. */
 export interface Build {
   readonly supervisor: string;
   readonly vdso: string;
+  readonly probes: string;
 }
 
 const SOURCES = fileURLToPath(new URL('supervisor', import.meta.url));
+export const PROBES_SOURCE = join(SOURCES, 'java/probes.c');
 
-const VDSO_FLAGS = [
-  ...['-O2', '-fPIC', '-shared', '-nostdlib', '-s', '-fno-stack-protector', '-fcf-protection=none'],
-  '-Wl,-soname,linux-vdso.so.1,--build-id=none,-T,vdso/vdso.lds',
-];
+const LIBRARY_FLAGS = ['-O2', '-fPIC', '-shared', '-nostdlib', '-s', '-fno-stack-protector', '-fcf-protection=none'];
+/** Each segment costs the loader a system call, so their number must not depend on the linker's defaults. */
+const PROBES_FLAGS = [...LIBRARY_FLAGS, '-Wl,--build-id=none,-z,noseparate-code,-z,norelro,-z,noexecstack'];
+const VDSO_FLAGS = [...LIBRARY_FLAGS, '-Wl,-soname,linux-vdso.so.1,--build-id=none,-T,vdso/vdso.lds'];
 
 /** The folders of builds, by processor and flags. A thread hashes the sources once. */
 const names = new Map<string, string>();
@@ -37,7 +39,7 @@ const names = new Map<string, string>();
 export async function buildSupervisor(processor: string = process.arch): Promise<Build> {
   const flags = ['-std=gnu11', '-O1', ...(process.env.ASSAY_SUPERVISOR_FLAGS?.split(' ').filter(Boolean) ?? [])];
   const name = getOrAdd(names, `${processor} ${flags}`, () => {
-    const hash = createHash('sha256').update(`${flags} ${VDSO_FLAGS}`);
+    const hash = createHash('sha256').update(`${flags} ${VDSO_FLAGS} ${PROBES_FLAGS}`);
     for (const file of sourcesFor(processor)) hash.update(readFileSync(join(SOURCES, file)));
     return `supervisor-${hash.digest('hex').slice(0, 16)}`;
   });
@@ -52,9 +54,11 @@ export async function buildSupervisor(processor: string = process.arch): Promise
     for (const each of [drafts, folder]) makeFolder(each);
     await announcingBuild('compiling the supervisor, which runs Linux programs in the simulator', async () => {
       await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
-      const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !name.includes('vdso'));
+      await compile([...PROBES_FLAGS, '-I', processor, '-o', draft.probes, PROBES_SOURCE, 'java/sites.s']);
+      const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !/vdso|^java\//.test(name));
       await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
     });
+    renameSync(draft.probes, build.probes);
     renameSync(draft.vdso, build.vdso);
     renameSync(draft.supervisor, build.supervisor);
     return build;
@@ -68,15 +72,19 @@ function sourcesFor(processor: string): string[] {
   const isForeign = (file: string) =>
     ARCHITECTURES.some(({ name }) => name !== processor && file.startsWith(`${name}/`));
   const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' });
-  return files.filter((file) => /\.(c|h|lds|flags)$/.test(file) && !isForeign(file)).sort();
+  return files.filter((file) => /\.(c|h|s|lds|flags)$/.test(file) && !isForeign(file)).sort();
 }
 
 function buildIn(folder: string): Build {
-  return { supervisor: join(folder, 'assay-supervisor'), vdso: join(folder, 'vdso.so') };
+  return {
+    supervisor: join(folder, 'assay-supervisor'),
+    vdso: join(folder, 'vdso.so'),
+    probes: join(folder, 'probes.so'),
+  };
 }
 
-function isComplete({ supervisor, vdso }: Build): boolean {
-  return existsSync(supervisor) && existsSync(vdso);
+function isComplete(build: Build): boolean {
+  return Object.values(build).every(existsSync);
 }
 
 async function compile(args: readonly string[]): Promise<void> {

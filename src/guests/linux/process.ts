@@ -87,7 +87,7 @@ export class NativeProcess implements Guest {
     const wallUs = () => this.nowUs + this.wallOffsetUs + Math.max(0, -streams.time.aheadUs);
     this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
     this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, this.launch, wire);
-    this.jvms = new Jvms(this.launch, kernel, wire);
+    this.jvms = new Jvms(build, this.launch, kernel, wire);
     this.start();
   }
 
@@ -288,6 +288,7 @@ export class NativeProcess implements Guest {
       case 'site':
         return this.breakpoints?.pass(report);
       case 'jvm':
+        this.breakpoints?.expectProbes();
         return this.jvms.prepare(report);
       case 'segment':
         return void kernel.boot.segments.push({ ...report, content: Uint8Array.from(report.content) });

@@ -78,6 +78,15 @@ export class Aim {
     return isDrawn(at?.name) && !this.context.functions?.names('run').length;
   }
 
+  /** The note for such a nemesis. */
+  describeBlindness({ at, nemesis }: PlannedNemesis): string {
+    const limits = this.context.functions?.limits ?? [];
+    return [
+      `nemesis ${nemesis.name} has no function for at=${at?.name}, and injects one fault without it.`,
+      ...limits,
+    ].join(' ');
+  }
+
   /** @throws AssayError `bad-option` if the nemesis waits for a function that the program does not have */
   requireKnown({ at, nemesis }: PlannedNemesis): void {
     const { functions } = this.context;

@@ -165,6 +165,7 @@ export class NemesisRounds {
         continue;
       }
       if (played > 0 && aim.isBlind(planned)) break;
+      if (!isOfEpisode && aim.isBlind(planned)) note(aim.describeBlindness(planned));
       let entered: Entered | undefined;
       if (at && !aim.isBlind(planned)) {
         entered = await (isAtFile

@@ -20,6 +20,7 @@ export interface JavaCommand {
   readonly options: readonly string[];
   /** With wildcards expanded. */
   readonly classPath: readonly string[];
+  readonly modulePath: readonly string[];
   /** Undefined with `-jar`. With `--module`, it is `MODULE/CLASS` or `MODULE`. */
   readonly mainClass: string | undefined;
 }
@@ -29,6 +30,7 @@ type Files = Pick<NodeView, 'textOf' | 'namesIn'>;
 const TAKES_NEXT_WORD =
   /^(-(cp|classpath|p|d)|--((class|module|upgrade-module)-path|add-(modules|exports|opens|reads)|(patch|describe)-module|limit-modules|enable-native-access|source))$/;
 const CLASS_PATH = /^(?:-cp|-classpath|--class-path|-Djava\.class\.path)=(.*)/s;
+const MODULE_PATH = /^(?:-p|--module-path)=(.*)/s;
 const ONLY_PRINTS = /^--?(version|help|h|\?|list-modules)$/;
 
 /** Reads a command line as the launcher does. Undefined if it runs no program, as with `java -version`. */
@@ -56,9 +58,11 @@ export function javaCommandOf({ program, folder, args, env }: Execution, files: 
   const isJar = own.includes('-jar');
   const list = options.flatMap((option) => CLASS_PATH.exec(option)?.[1] ?? []).at(-1) ?? env.CLASSPATH ?? '.';
   const classPath = (isJar ? [word] : list.split(':')).map(absolute).flatMap((entry) => expanded(entry, files));
+  const modules = options.flatMap((option) => MODULE_PATH.exec(option)?.[1] ?? []).at(-1);
+  const modulePath = modules?.split(':').map(absolute) ?? [];
   const home = posix.join(program, '../..');
   const version = Number(/^JAVA_VERSION="(?:1\.)?(\d+)/m.exec(files.textOf(`${home}/release`))?.[1] ?? 0);
-  return { home, version, options, classPath, mainClass: isJar ? undefined : word };
+  return { home, version, options, classPath, modulePath, mainClass: isJar ? undefined : word };
 }
 
 function expanded(entry: string, files: Files): string[] {

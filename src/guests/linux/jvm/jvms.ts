@@ -1,23 +1,16 @@
+import { host } from '../../archive/host.js';
+import { reportUse } from '../../archive/launches.js';
 import type { Kernel } from '../../guest.js';
+import type { Build } from '../build.js';
 import type { Launch } from '../launch.js';
 import type { Answer, Report } from '../wire/messages.js';
 import { bytesOfText, textOf } from '../wire/texts.js';
 import type { Wire } from '../wire/wire.js';
 import { SEEN_CACHE, seenInCache } from './cache.js';
+import { codeFilesOf } from './code-files.js';
 import { type Execution, type JavaCommand, javaCommandOf } from './command.js';
 import { NodeView } from './node-view.js';
-
-/** What gives a JVM code locations. */
-export interface Probes {
-  /** Tells these probes from all others. */
-  readonly key: string;
-  /** For every JVM that loads the copies, also the one that archives them. */
-  readonly options: readonly string[];
-  /** For every JVM that runs them. */
-  readonly runOptions: readonly string[];
-  /** Files and folders in the cache, by the path of the node that they cover. */
-  readonly copies: Readonly<Record<string, string>>;
-}
+import { type Probes, probesOf } from './probes.js';
 
 /** Prepares each JVM that one node's process or its children start. */
 export class Jvms {
@@ -25,8 +18,9 @@ export class Jvms {
   private probes: Probes | undefined;
 
   constructor(
-    launch: Launch,
-    kernel: Kernel,
+    private readonly build: Build,
+    private readonly launch: Launch,
+    private readonly kernel: Kernel,
     private readonly wire: Wire,
   ) {
     this.view = new NodeView(launch, kernel.files);
@@ -42,8 +36,19 @@ export class Jvms {
     return { bytes: bytesOfText(options.map((option) => `${option}\0`).join('')) };
   }
 
-  private probesFor(_command: JavaCommand): Probes | undefined {
-    return undefined;
+  /** They do not depend on whether this run looks at functions, or else looking would change its events. */
+  private probesFor(command: JavaCommand): Probes | undefined {
+    const { packages, sight } = this.kernel;
+    if (packages?.length === 0) return undefined;
+    const { files, limits } = codeFilesOf(command, this.view);
+    for (const limit of limits) sight?.run.limits.add(limit);
+    // A packed run needs even the files that the JVM never opens, to get the same probes.
+    for (const { path } of files) {
+      if (host.observer)
+        reportUse(host.observer, this.launch, { named: path, real: path, isOwn: false, isRead: true, isListed: false });
+    }
+    const mainClass = command.mainClass?.replace(/.*\//, '');
+    return files.length > 0 ? probesOf(files, { mainClass, packages }, this.build.probes) : undefined;
   }
 
   private cover(probes: Probes | undefined): void {

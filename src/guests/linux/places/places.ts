@@ -64,6 +64,12 @@ interface Candidate extends Declared {
   readonly origin: Origin;
 }
 
+export interface Selection<Each> {
+  readonly chosen: readonly Each[];
+  /** What is left out, in sentences. */
+  readonly limits: readonly string[];
+}
+
 const known = new Map<string, Places>();
 
 /**
@@ -121,7 +127,7 @@ function choose(
   return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
 }
 
-function withEntries(places: Omit<Places, 'entries'>): Places {
+export function withEntries(places: Omit<Places, 'entries'>): Places {
   const entries = new Map(places.functions.map(({ name }) => [name, [] as number[]]));
   for (const [index, { begins }] of places.sites.entries()) for (const name of begins) entries.get(name)?.push(index);
   return { ...places, entries };
@@ -138,20 +144,32 @@ function candidatesIn(code: Code): Candidate[] {
   return [...byName.values()];
 }
 
+function usualChoice(all: readonly Candidate[], binary: string): Selection<Candidate> {
+  const usual = withoutLibraries(all);
+  const fewer = withinLimit(usual.chosen, binary);
+  return fewer.limits.length > 0 ? fewer : usual;
+}
+
+/** Only the central functions, if there are too many. */
+export function withinLimit<Each extends Declared>(all: readonly Each[], program: string): Selection<Each> {
+  if (all.length <= MOST_FUNCTIONS) return { chosen: all, limits: [] };
+  const limit = `${program} is large, so Assay counts only functions and source files whose names suggest replication or storage. To choose others, set \`packages\` in the adapter.`;
+  return { chosen: all.filter(isCentral), limits: [limit] };
+}
+
 /** The program's own code, and its libraries for consensus. */
-function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candidate[]; limits: string[] } {
+export function withoutLibraries<Each extends Pick<Candidate, 'origin'>>(
+  all: readonly Each[],
+  counts: (part: string) => boolean = isOfConsensus,
+): Selection<Each> {
   const origins = all.flatMap(({ origin }) => (typeof origin === 'string' ? [] : origin));
   const sizes = new Map<string, number>();
   for (const { library } of origins) sizes.set(library, (sizes.get(library) ?? 0) + 1);
   const parts = new Map(origins.map(({ library, part }) => [part, library]));
-  for (const [part, library] of parts) if (isOfConsensus(part)) sizes.delete(library);
+  for (const [part, library] of parts) if (counts(part)) sizes.delete(library);
   const chosen = all.filter(
     ({ origin }) => origin === 'own' || (typeof origin !== 'string' && !sizes.has(origin.library)),
   );
-  if (chosen.length > MOST_FUNCTIONS) {
-    const limit = `${binary} is large, so Assay counts only functions and source files whose names suggest replication or storage. To choose others, set \`packages\` in the adapter.`;
-    return { chosen: chosen.filter(isCentral), limits: [limit] };
-  }
   const largest = [...sizes].sort((left, right) => right[1] - left[1]).slice(0, MOST_LIBRARIES);
   const which = `${sizes.size > MOST_LIBRARIES ? 'such as ' : ''}${largest.map(([name]) => name).join(', ')}`;
   const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} (${which}); to include libraries, set \`packages\` in the adapter.`;

@@ -8,6 +8,7 @@ const SOURCES = 'src/guests/linux/supervisor';
 const LAYERS = [
   'base',
   'vdso',
+  'java',
   'x64',
   'arm64',
   'wire',

@@ -47,10 +47,12 @@ export function javaStacks(program: Program): Stack[] {
 }
 
 function framesIn(text: string): Frame[] {
-  return [...text.matchAll(/^\tat (.+)\((.*?)(?::(\d+))?\)$/gm)].map(([, name = '', file = '', line]) => ({
-    name,
-    ...(line && { file: basename(file), line: Number(line) }),
-    owner:
-      OF_RUNTIME.test(name) || name.includes('$$Lambda') ? 'runtime' : OF_LIBRARY.test(name) ? 'library' : 'program',
-  }));
+  return [...text.matchAll(/^\tat (?!assay\.Probe\.)(.+)\((.*?)(?::(\d+))?\)$/gm)].map(
+    ([, name = '', file = '', line]) => ({
+      name,
+      ...(line && { file: basename(file), line: Number(line) }),
+      owner:
+        OF_RUNTIME.test(name) || name.includes('$$Lambda') ? 'runtime' : OF_LIBRARY.test(name) ? 'library' : 'program',
+    }),
+  );
 }

@@ -1,4 +1,5 @@
 // Reads and writes class files (JVMS §4). What Assay does not change stays as bytes.
+import { isDeepStrictEqual } from 'node:util';
 import { getOrAdd } from '../../../../core/kernel/maps.js';
 
 /** That of Java 27. A newer class may have instructions or frames that this code would damage. */
@@ -132,6 +133,17 @@ export class ConstantPool {
   addMethod({ owner, name, descriptor }: MethodReference): number {
     const nameAndType = this.add(TAG.nameAndType, [this.addText(name), this.addText(descriptor)]);
     return this.add(TAG.method, [this.addClass(owner), nameAndType]);
+  }
+
+  /** Lets all calls of one method lead to another. False if there are none. */
+  redirect(from: MethodReference, to: MethodReference): boolean {
+    const index = this.constants.findIndex(
+      (each, at) => each.charCodeAt(0) === TAG.method && isDeepStrictEqual(this.method(at), from),
+    );
+    if (index < 0) return false;
+    this.constants[index] = this.constants[this.addMethod(to)] as string;
+    this.indexes = undefined;
+    return true;
   }
 
   toBytes(): Buffer {

@@ -1,0 +1,104 @@
+// Keeps the rewritten copies of a JVM's classes in the cache. ../places/java/README.md has the design.
+import { createHash } from 'node:crypto';
+import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { hashOfFile, hashOfValue } from '../../../backends/build/file-hashes.js';
+import { packageFolder, runsFromSource } from '../../../backends/package-files.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
+import { cachedOnDisk } from '../../../core/modules/disk-cache.js';
+import { PROBES_SOURCE } from '../build.js';
+import type { FoundFile } from '../places/java/class-path.js';
+import { probeJar } from '../places/java/insert-probes.js';
+import type { JavaChoice } from '../places/java/own-classes.js';
+import { PROBE_FILES } from '../places/java/probe-places.js';
+import { rewrite } from '../places/java/rewrite.js';
+import { javaCache, seenInCache } from './cache.js';
+
+/** An archive of classes is valid only for jars with the same time. */
+const MODIFIED = new Date('2020-01-01');
+
+/** What gives a JVM code locations. */
+export interface Probes {
+  /** Tells these probes from all others. */
+  readonly key: string;
+  /** For every JVM that loads the copies, also the one that archives them. */
+  readonly options: readonly string[];
+  /** For every JVM that runs them. */
+  readonly runOptions: readonly string[];
+  /** Files in the cache, by the path of the node that they cover. */
+  readonly copies: Readonly<Record<string, string>>;
+}
+
+/** A folder of the cache. Its copies are numbered in the order of `paths`. */
+interface Stored {
+  readonly key: string;
+  readonly paths: readonly string[];
+  readonly modules: readonly string[];
+}
+
+const known = new Map<string, Stored>();
+
+/**
+ * Rewrites these files, unless an earlier start has.
+ *
+ * @param library the build of supervisor/java
+ */
+export function probesOf(files: readonly FoundFile[], choice: JavaChoice, library: string): Probes {
+  const make = (): Stored => store(files, choice, library);
+  const name = hashOfValue([
+    'probes',
+    choice,
+    files.map((file) => ({ ...file, onMachine: hashOfFile(file.onMachine) })),
+  ]);
+  // Only a build has one file that changes with all of this code.
+  const { key, paths, modules } = getOrAdd(known, name, () =>
+    runsFromSource()
+      ? make()
+      : cachedOnDisk([name, hashOfFile(join(packageFolder(), 'dist/src/cli/main.js'))], library, make),
+  );
+  const folder = folderOf(key);
+  if (!existsSync(folder)) make();
+  const seen = seenInCache(folder);
+  return {
+    key,
+    options: [`-Xbootclasspath/a:${seen}/${PROBE_FILES.jar}`],
+    runOptions: [
+      `-agentpath:${seen}/${PROBE_FILES.library}`,
+      ...modules.map((each) => `--add-reads=${each}=ALL-UNNAMED`),
+    ],
+    copies: Object.fromEntries(paths.map((path, at) => [path, join(folder, String(at))])),
+  };
+}
+
+function store(files: readonly FoundFile[], choice: JavaChoice, library: string): Stored {
+  const { copies, modules, ...list } = rewrite(files, choice);
+  const paths = [...copies.keys()];
+  const contents = Object.entries({
+    ...Object.fromEntries([...copies.values()].entries()),
+    [PROBE_FILES.jar]: probeJar(),
+    [PROBE_FILES.list]: JSON.stringify(list),
+  });
+  // The node sees the key, so it depends neither on the build of Assay nor on the C compiler.
+  const hash = createHash('sha256').update(`${process.arch} ${hashOfFile(PROBES_SOURCE)} ${paths} ${modules}`);
+  for (const [, content] of contents) hash.update(content);
+  const key = hash.digest('hex').slice(0, 16);
+  const draft = mkdtempSync(`${folderOf(key)}.`);
+  try {
+    copyFileSync(library, join(draft, PROBE_FILES.library));
+    for (const [name, content] of contents) {
+      writeFileSync(join(draft, name), content);
+      utimesSync(join(draft, name), MODIFIED, MODIFIED);
+    }
+    renameSync(draft, folderOf(key));
+  } catch (error) {
+    // Another run may have been first.
+    if (!existsSync(folderOf(key))) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return { key, paths, modules };
+}
+
+function folderOf(key: string): string {
+  return join(javaCache(), `probes-${key}`);
+}
