@@ -27,8 +27,9 @@ export function parseFileOperation(name: string): FileOperation | undefined {
   return step === undefined ? undefined : { step, file, isAtStart: start !== undefined };
 }
 
+/** Whether this value of `at` leaves the file to Assay: `any-file`, or `rename:any-file` for one kind of operation. */
 export function isAnyFile(at: unknown): boolean {
-  return at === ANY_FILE || at === ANY_FILE + AT_START;
+  return at === ANY_FILE || at === ANY_FILE + AT_START || parseFileOperation(String(at))?.file === ANY_FILE;
 }
 
 /** Whether this value of `at` waits for a file operation, and not for a function. */

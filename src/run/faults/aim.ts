@@ -114,9 +114,13 @@ export class Aim {
     const { name = ANY_FILE, entry = 1 } = at ?? {};
     const wait = { ...given, clock };
     const isAtStart = name.endsWith(AT_START);
+    const [step = ''] = name.split(ANY_FILE);
     const waiting = isAnyFile(name)
       ? this.leastTried.next(wait, {
-          isWanted: (operation) => (!isAtStart || operation.endsWith(AT_START)) && !avoided.hasOperation(operation),
+          isWanted: (operation) =>
+            operation.startsWith(step) &&
+            (!isAtStart || operation.endsWith(AT_START)) &&
+            !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
         })

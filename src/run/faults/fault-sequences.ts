@@ -70,16 +70,17 @@ interface Played {
   /** For a step with `until=end`: set when it is this step's turn to be healed. */
   mayEnd: boolean;
   readonly waitsForEnd: boolean;
+  readonly waitsForFault: boolean;
   readonly changesMembers: boolean;
   readonly kills: boolean;
-  /** For a step with `until=next`: lets its duration begin. */
+  /** For a step with `until=next` or `until=fault`: lets its duration begin. */
   handOver: () => void;
   healed: Promise<void>;
 }
 
 /**
  * Plays the nemeses that have the option `after` as steps of sequences: one round each, in the given order. A step with
- * `after=calm` or `after=rounds` begins a new sequence. All steps of a sequence target the same node.
+ * `after=calm` or `after=rounds` begins a new sequence. Its steps target the same node, unless one of them names another.
  *
  * Steps wait for events, not for the clock, so a slow machine does not change which faults overlap.
  */
@@ -139,7 +140,8 @@ export class FaultSequences {
   }
 
   private async play(sequence: readonly PlannedNemesis[], first: NodeId, random: Random): Promise<void> {
-    const { clock, leaders, note, signal } = this.context;
+    const { clock, nodes, leaders, note, signal } = this.context;
+    const victims = [first, ...random.fork('victims').shuffle(nodes.filter((node) => node !== first))];
     const played: Played[] = [];
     const mayKill = sequence.some(({ kinds }) => kinds.includes('kill'));
     let victim = first;
@@ -164,6 +166,7 @@ export class FaultSequences {
           }
           victim = leader;
         }
+        if (step.victim) victim = victims[step.victim - 1] ?? victim;
         this.progress.begun++;
         const entered = step.at && (await this.untilFileOperation(step, victim, healed && { healed, played }));
         if (step.at && !entered) break;
@@ -178,6 +181,7 @@ export class FaultSequences {
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
         const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`), entered);
         if (step.after === 'leader') for (const each of played) each.handOver();
+        if (previous?.waitsForFault) previous.handOver();
         played.push(begun);
         // The last leader gets its operations too.
         if (place === sequence.length - 1 && sequence.some(({ until }) => until === 'next')) await this.untilLed();
@@ -299,6 +303,7 @@ export class FaultSequences {
       isReleased: false,
       mayEnd: false,
       waitsForEnd: step.until === 'end',
+      waitsForFault: step.until === 'fault',
       changesMembers: step.kinds.includes('remove-member'),
       kills: step.kinds.every((kind) => hasTrait(kind, 'kills')),
       handOver: () => {},
@@ -314,6 +319,7 @@ export class FaultSequences {
         if (step.until === 'previous' && !previous?.waitsForEnd)
           await this.until(() => previous?.isReleased !== false || played.mayEnd);
         if (step.until === 'next') await handedOver;
+        if (step.until === 'fault') await this.probed(handedOver.then(() => true));
         if (step.until === 'end') await this.until(() => played.mayEnd);
         if (step.until === 'evidence') await this.probed(this.until(this.context.hasEvidence, evidenceMs));
         await this.injector.hold(holdUs);
@@ -329,7 +335,7 @@ export class FaultSequences {
    * `without` counts too once another node leads, because clients may never leave a node that still serves them.
    */
   private untilServed(without?: NodeId): Promise<boolean> {
-    const { clock, electionsMs, recoveryMs } = this.context;
+    const { clock, electionsMs, recoveryMs, probing } = this.context;
     const { injector } = this;
     const fromUs = clock.nowUs();
     const isOther = (node: NodeId | undefined) =>
@@ -344,7 +350,10 @@ export class FaultSequences {
       injector.isChangingMembers ||
       (injector.faults.some(({ fault }) => fault.kind === 'remove-member') && !isJudged());
     const isBlocked = () => without !== undefined && clock.nowUs() - fromUs > usFromMs(electionsMs) && isChanging();
-    return this.probed(this.until(() => isServed() || isBlocked(), recoveryMs, isJudged));
+    // Faults may rightly keep a cluster from serving. An episode would spend most of its time on waiting for that.
+    const isBrief = without !== undefined && probing !== undefined;
+    const limitMs = isBrief ? Math.min(recoveryMs, LEADER_PATIENCE * electionsMs) : recoveryMs;
+    return this.probed(this.until(() => isServed() || isBlocked(), limitMs, isJudged));
   }
 
   private probed(waiting: Promise<boolean>): Promise<boolean> {

@@ -3,6 +3,7 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { Abilities } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
+import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -50,6 +51,8 @@ export interface PlannedNemesis {
    */
   readonly after?: Exclude<RoundOptions['after'], 'none'> | undefined;
   readonly until?: RoundOptions['until'] | undefined;
+  /** The node that the sequence targets from this step on. Its first target is number 1. */
+  readonly victim?: number | undefined;
   /** Whether its first round comes before the run's first operation. */
   readonly beginsAtOnce?: true | undefined;
   /** The number of the only episode in which it plays. */
@@ -122,11 +125,12 @@ export function planNemesis(
   if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
   const { interval: intervalMs, duration: durationMs } = options as RoundOptions;
   const timing = timingOf(nemesis, options as RoundOptions);
-  const { episode, cue, order, after, until, rounds = episode && 1 } = timing;
+  const { episode, cue, order, after, until, victim, rounds = episode && 1 } = timing;
   requireEnding(nemesis, options, timing);
   requireCue(nemesis, timing, place, abilities);
   const upgrade = planUpgrade(nemesis, options, place);
   requireStep(nemesis, options, timing);
+  if (!ifPossible) requireVictim(nemesis, timing, place);
   const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place);
   const mayBeFirst = (episode ?? 1) === 1 && !(cue ?? after ?? at);
   const beginsAtOnce = (mayBeFirst && nemesis.beginsAtOnce?.(options, abilities)) || undefined;
@@ -142,6 +146,7 @@ export function planNemesis(
     order,
     after,
     until,
+    victim,
     at,
     beginsAtOnce,
     upgrade,
@@ -192,14 +197,21 @@ function requireEnding(nemesis: Nemesis, options: PlannedNemesis['options'], { e
 function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timing: Timing): void {
   const owner = `nemesis ${nemesis.name}`;
   if (timing.after === undefined) {
-    if (timing.until === undefined) return;
-    throw new AssayError('bad-option', `option "until" of ${owner} needs the option "after"`, 'Add after=calm.');
+    const option = (['until', 'victim'] as const).find((name) => timing[name] !== undefined);
+    if (option === undefined) return;
+    throw new AssayError('bad-option', `option "${option}" of ${owner} needs the option "after"`, 'Add after=calm.');
   }
   if (timing.after === 'episode' || timing.after === 'quorum') requireAuditable(nemesis, options, timing);
   const other = (['cue', 'rounds'] as const).find((name) => timing[name] !== undefined);
   if (other === undefined) return;
   const message = `${owner} cannot have both "after" and "${other}": a step of a scripted scenario injects its fault once, in a fixed order`;
   throw new AssayError('bad-option', message, `Leave out "${other}".`);
+}
+
+function requireVictim({ name }: Nemesis, { victim = 0 }: Timing, { run: { nodes } }: UpgradedRun): void {
+  if (victim <= nodes) return;
+  const message = `nemesis ${name} has victim=${victim}, but the cluster has only ${count(nodes, 'node')}`;
+  throw new AssayError('bad-option', message, `Choose a lower number, or pass --nodes ${victim}.`);
 }
 
 /** @throws AssayError `bad-option` unless the nemesis can play in the audit of an episode */

@@ -297,6 +297,12 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how a JVM starts',
     affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision18(options),
   },
+  {
+    revision: REVISION_18,
+    what: 'how long a step of an episode waits for service',
+    affects: ({ options }) =>
+      options.nemeses.some((each) => each.options.until === 'served' && 'episode' in each.options),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -127,6 +127,12 @@ it('a run crashes first at the operation that earlier runs have tried least', as
   expect(replay).toMatch(/--tried-files \S*rename:\/assay\/data\/snapshot=0/);
 });
 
+it('a fault can leave only the file to Assay, and name the step', async () => {
+  const { fileOperations } = await play('correct', `kill:at=rename:any-file,rounds=2,${QUICK}`);
+  const hit = Object.entries(triedFilesOf(fileOperations)).filter(([, crashes]) => crashes > 0);
+  expect(new Set(hit.map(([name]) => name.split(':')[0]))).toEqual(new Set(['rename']));
+});
+
 it('a fault finds a named file although it counts among random names', async () => {
   const name = 'sync:/assay/data/???';
   const { fileOperations } = await play('correct', `kill:at=sync:log,rounds=1,${QUICK}`, { triedFiles: { [name]: 0 } });

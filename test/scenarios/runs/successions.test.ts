@@ -87,3 +87,43 @@ inTurn(it).each(['repl-skip-prevterm-check', 'elect-log-check-index-only', 'elec
     expect(record.verdict).toBe('invalid');
   },
 );
+
+const killOf = (victim: string, until: string) => ({
+  name: 'kill',
+  options: { target: 'one', victim, after: 'fault', until, duration: '1ms', interval: '200ms' },
+});
+
+it('a step targets the node with its number, and may last until the following fault', async () => {
+  const steps = [killOf('2', 'fault'), killOf('3', 'fault'), killOf('2', 'fault'), killOf('1', 'none')];
+  const { events } = await played(run([steps]));
+  const faults = faultsIn(events);
+  expect(
+    faults
+      .slice(0, 6)
+      .map(({ phase }) => phase)
+      .join(' '),
+  ).toBe('inject inject heal inject heal inject');
+  const [second, third, again, first] = faults.flatMap(({ phase, fault }) =>
+    phase === 'inject' ? mostHitBy(fault) : [],
+  );
+  expect(again).toBe(second);
+  expect(new Set([first, second, third]).size).toBe(3);
+  expect(events.find((event) => event.kind === 'status' && event.status.role === 'leader')).toMatchObject({
+    node: first,
+  });
+});
+
+it('a victim must be one of the nodes, and needs a scenario', async () => {
+  await expect(played(run([[killOf('4', 'none')]]))).rejects.toThrow('victim=4, but the cluster has only 3 nodes');
+  const nemeses = [{ name: 'kill', options: { victim: '2' } }];
+  await expect(played(run([], { nemeses, audits: false }))).rejects.toThrow(
+    '"victim" of nemesis kill needs the option "after"',
+  );
+});
+
+it('an episode soon stops waiting for service that its faults rule out', async () => {
+  const alone = { name: 'partition', options: { ...STEP, shape: 'isolate-all', until: 'served' } };
+  const { events } = await played(run([[alone]], { operationTimeoutMs: 1000, recoveryMs: 60_000 }));
+  const [from = 0, to = 0] = faultsIn(events).map(({ timeUs }) => timeUs / 1e6);
+  expect(to - from).toBeCloseTo(6, 0);
+});
