@@ -20,7 +20,7 @@ export interface Violation {
   readonly options: RunOptions;
   /** The history until it was proven. */
   readonly events: readonly RunEvent[];
-  /** The injections and heals among those events. */
+  /** The injections and heals that had begun by then. They are recorded later, after their probes. */
   readonly faults: readonly FaultEvent[];
   /** All nodes' lines until it was proven, in the order of time. */
   readonly lines: readonly LogLine[];
@@ -63,7 +63,9 @@ export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
     const isEarlier = ({ timeUs }: { readonly timeUs: number }): boolean => timeUs <= provenUs;
     const text = [title, place, story, ...Object.values(circumstances)].flat().join('\n');
     const events = history.filter(isEarlier);
-    const faults = events.filter((event) => event.kind === 'fault');
+    const faults = history
+      .filter((event) => event.kind === 'fault')
+      .filter(({ timeUs, beganUs = timeUs }) => beganUs <= provenUs);
     return { rule, text, nodes, fromUs, options, events, faults, lines: lines.filter(isEarlier) };
   });
 }
