@@ -19,6 +19,7 @@ import { countTriggers } from '../results/verdict/triggers.js';
 import { mayBeBug } from '../results/verdict/unknowns.js';
 import { occurrencesIn } from './bugs/occurrences.js';
 import type { RunRequest } from './run-request.js';
+import { isNewVariant } from './variants.js';
 
 type LaterFailure = NonNullable<CampaignRun['later']>[number];
 
@@ -62,6 +63,8 @@ export function readingOf(record: RunRecord, request: RunRequest, isInterrupted:
     if (keeps === 'never' || keeps === 'always') return keeps === 'always';
     if (mayBeBug(doubtOf(record))) return true;
     if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !isInterrupted);
+    const [first] = sightingsIn({ news, failures, later: [] }, undefined);
+    if (keeps.unless.some((each) => isNewVariant(first, each))) return true;
     return occurrences.some(isSample) || all.some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };
   const isExample = request.excused !== undefined && lacksExample(request.excused, news.checks);
@@ -83,7 +86,10 @@ function laterFailures(record: RunRecord, first: readonly Failure[], request: Ru
 }
 
 /** The run's new failures in the order of time, each with what came with it. */
-export function sightingsIn({ news, failures, later }: Reading, after: string | undefined): Sighting[] {
+export function sightingsIn(
+  { news, failures, later }: Pick<Reading, 'news' | 'failures' | 'later'>,
+  after: string | undefined,
+): Sighting[] {
   const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
   const names = all.map(({ failure }) => nameOf(failure));
   const occurrences = all.map(({ failure }) =>

@@ -37,6 +37,7 @@ import { HUNT_RULES } from './strategies/hunt/hunt-rules.js';
 import { REPEAT } from './strategies/prove-fix/conclude-proof.js';
 import type { Rules } from './strategy.js';
 import { addSigns } from './unusual/tally.js';
+import { MOST_VARIANTS } from './variants.js';
 
 interface ShardOnDisk {
   /** The results folder that holds the shard's campaign and its runs. */
@@ -185,6 +186,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
         awaitsShrinking: undefined,
       });
     }
+    if (known && seen.variants) known.variants = [...(known.variants ?? []), ...seen.variants].slice(0, MOST_VARIANTS);
     if (known) addPlaces(known, seen.places);
     if (known) known.runs += seen.runs;
     else failures.push(seen);

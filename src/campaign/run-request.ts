@@ -2,6 +2,7 @@ import type { CaveatCount } from '../results/store/caveats.js';
 import type { KnownFailure } from '../results/store/known-failures.js';
 import type { RunOptions } from '../results/store/run-record.js';
 import type { Failure } from '../results/verdict/failure.js';
+import type { StoredFailure } from './variants.js';
 
 /** A run that a strategy proposes. It passes between threads. */
 export interface RunRequest {
@@ -16,11 +17,11 @@ export interface RunRequest {
    * Which runs are stored in a folder. Storing is selective because writing a report takes longer than a short run.
    *
    * `failed` stores the run if it finds a violation or the harness fails. `unless` stores it if it finds a failure that
-   * is not in the list. Both also store an unknown run that may show a bug.
+   * is not in the list, or a new variant of one. Both also store an unknown run that may show a bug.
    *
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
-  readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
+  readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly StoredFailure[] };
   /**
    * With `--bugs`, a search also stores a run for an occurrence whose key is not among the `stored`, as long as it wants
    * such ones. `needs` are those of the open bugs.

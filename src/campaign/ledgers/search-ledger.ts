@@ -18,6 +18,7 @@ import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isTooCostlyToRepeat } from '../repeats.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary } from '../run-summary.js';
+import { closestTo, isNewVariant } from '../variants.js';
 import { FailureBacklog } from './failure-backlog.js';
 import type { Ledger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
@@ -57,7 +58,11 @@ export class SearchLedger implements Ledger {
     const { options } = request;
     return {
       ...request,
-      keeps: { unless: (this.record.failures ?? []).filter(isStored).map(failureOf) },
+      keeps: {
+        unless: (this.record.failures ?? [])
+          .filter(isStored)
+          .map((each) => ({ ...failureOf(each), closest: each.closest, variants: each.variants })),
+      },
       ...(!failFast && hasGuests(options, catalogue) && isTooCostlyToRepeat(options, budget) && { isOnce: true }),
     };
   }
@@ -71,6 +76,7 @@ export class SearchLedger implements Ledger {
     if (record.hunt && run.sightings)
       record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
     this.addFailures(run);
+    if (record.hunt && run.options.audits) this.addVariant(run);
     this.discardUnused(run.runId);
     // Such a search has ended, and need not wait for its other runs.
     if (this.environment.failFast && run.failures.length > 0) void this.settle();
@@ -148,6 +154,17 @@ export class SearchLedger implements Ledger {
       if (isNew && !hasOwnTrigger(place)) continue;
       isNew = !this.found(failure);
       this.addFailure(failure, { ...run, ...told, later: consequences(place + 1) });
+    }
+  }
+
+  private addVariant({ sightings = [], runId }: RunSummary): void {
+    if (runId === undefined) return;
+    for (const seen of sightings) {
+      const [failure, closest] = [this.found(seen), closestTo(seen)];
+      if (!failure || !closest) continue;
+      if (failure.smallest?.runId === runId) failure.closest = closest;
+      else if (seen === sightings[0] && isNewVariant(seen, failure))
+        failure.variants = [...(failure.variants ?? []), { closest, runId }];
     }
   }
 

@@ -41,7 +41,12 @@ import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
 import { byCause, type CountedFailure } from '../../results/verdict/sightings.js';
 import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
-import { describeAlsoFound, describeAvoided, describeSign } from '../../results/words/describe-also-found.js';
+import {
+  describeAlsoFound,
+  describeAvoided,
+  describeSign,
+  describeVariants,
+} from '../../results/words/describe-also-found.js';
 import { describeAssertions } from '../../results/words/describe-assertions.js';
 import { describeBugChanges } from '../../results/words/describe-bugs.js';
 import { caveatRows, describeShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
@@ -325,6 +330,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
         sign.smallest && `  ${replayLine(sign.smallest, place)}`,
         debugOf(sign, '    '),
       ]),
+      ...describeVariants(counted).flatMap(({ text, runId }) => [`  ${text}`, `  ${reportLine(results, runId)}`]),
     ];
   };
   return [

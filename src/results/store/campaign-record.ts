@@ -78,6 +78,10 @@ export const foundFailureSchema = failureSchema.extend({
   alsoFound: z.array(failureSchema).optional(),
   /** In an exploration, which counts a rule once for all places: the places at which it was broken. */
   places: z.array(z.string()).optional(),
+  /** In a hunt with episodes: the fault or the place that came closest before it in its stored run. */
+  closest: z.string().optional(),
+  /** Stored runs in which another one came closest. Two bugs often break the same rule. */
+  variants: z.array(z.object({ closest: z.string(), runId: z.string() })).optional(),
   /** Number of runs that ended with it. */
   runs: z.number().int().positive(),
   /** The number of the first such run, and the time that the search had taken by then. */
@@ -405,7 +409,13 @@ type WithFolders = { readonly runIds?: readonly string[] | undefined };
 export interface RunOwner {
   readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
   readonly replaced?: readonly WithFolder[] | undefined;
-  readonly failures?: readonly { readonly smallest?: WithFolder; readonly story?: WithFolder }[] | undefined;
+  readonly failures?:
+    | readonly {
+        readonly smallest?: WithFolder;
+        readonly story?: WithFolder;
+        readonly variants?: readonly WithFolder[] | undefined;
+      }[]
+    | undefined;
   readonly tally?: readonly WithFolders[] | undefined;
   readonly error?: WithFolders | undefined;
   readonly caveats?: Caveats | undefined;
@@ -419,7 +429,7 @@ export interface RunOwner {
  */
 export function storedRunsOf(owner: RunOwner): string[] {
   const { runs, replaced = [], failures = [], tally = [], error, search, caveats, bugs } = owner;
-  const shown = failures.flatMap(({ smallest, story }) => [smallest, story]);
+  const shown = failures.flatMap(({ smallest, story, variants = [] }) => [smallest, story, ...variants]);
   const listed: WithFolder[] = [
     ...(Array.isArray(runs) ? runs : []),
     ...replaced,

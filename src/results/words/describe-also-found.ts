@@ -40,3 +40,13 @@ export function describeAvoided({ hunt }: CampaignRecord): string | undefined {
   );
   return parts.length > 0 ? `To find other failures, the hunt left ${enumerated(parts)}.` : undefined;
 }
+
+/** The further stored runs of a failure and of its signs. */
+export function describeVariants({ failure, signs }: CountedFailure): { text: string; runId: string }[] {
+  return [failure, ...signs].flatMap((each) =>
+    (each.variants ?? []).map(({ closest, runId }) => ({
+      text: `Another run had ${nameOf(each)} after ${describePlace(closest)}. That may be a different bug.`,
+      runId,
+    })),
+  );
+}

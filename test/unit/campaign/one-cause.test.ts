@@ -6,13 +6,13 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { AFTER_CRASH } from '../../../src/checkers/liveness/health.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
-import type { CampaignRecord, FoundFailure } from '../../../src/results/store/campaign-record.js';
+import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../../src/results/store/campaign-record.js';
 import { readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { offeredEntries } from '../../../src/results/verdict/known.js';
 import { setAside } from '../../../src/results/verdict/known-findings.js';
 import { byCause, sumOfSightings } from '../../../src/results/verdict/sightings.js';
-import { describeAlsoFound } from '../../../src/results/words/describe-also-found.js';
+import { describeAlsoFound, describeVariants } from '../../../src/results/words/describe-also-found.js';
 import { Circumstances } from '../../../src/run/judge/circumstances.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
@@ -131,6 +131,28 @@ describe('rules that a hunt has seen broken', () => {
     const run = runWith([KILL, 'TermFell', 'panic'], [CUT, 'CommitFell']);
     expect(groupsOf(run)).toEqual([['TermFell'], ['panic'], ['CommitFell']]);
   });
+});
+
+it('a hunt with episodes keeps another run of a failure, but only after another kind of fault', async () => {
+  const faults = [KILL, KILL, CUT, CUT];
+  const pool = imaginaryPool(
+    1,
+    () => ({ rule: 'LostWrite', checker: 'LostWrite' }),
+    (_, request) => {
+      const { number = 0, options } = request;
+      const reading = readingOf(runWith([faults[number - 1] ?? KILL, 'LostWrite']), request, false);
+      const runId = reading.isKept ? `run-${number}` : undefined;
+      return { runId, sightings: sightingsIn(reading, undefined), options: { ...options, audits: true } };
+    },
+  );
+  const { record } = await hunt(
+    { system: 'raft', systemOptions: {}, seed: 1 },
+    await smallEnvironment({ pool, runs: 4 }),
+  );
+  expect(storedRunsOf(record)).toEqual(['run-1', 'run-3']);
+  expect(byCause(record).flatMap(describeVariants)).toEqual([
+    { runId: 'run-3', text: 'Another run had LostWrite after cut. That may be a different bug.' },
+  ]);
 });
 
 describe('the known failures that a hunt offers', () => {

@@ -3,7 +3,7 @@ import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.j
 import { nameOf } from '../../verdict/failure.js';
 import { describeComeback } from '../../verdict/findings.js';
 import { byCause, type CountedFailure } from '../../verdict/sightings.js';
-import { describeAlsoFound, describeSign } from '../../words/describe-also-found.js';
+import { describeAlsoFound, describeSign, describeVariants } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
 import { withoutFetching } from '../../words/stored-command.js';
@@ -32,7 +32,7 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${unusualPart(failure.unusual)}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found the failure' : 'before shrinking'}</a>`}.</p>`}
-${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure, record))}`;
+${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure, record))}${describeVariants(counted).map(({ text, runId }) => html`<p>${text} <a href="${reportOf(runId)}">Open its report</a>.</p>`)}`;
 }
 
 function replayPart(command: string): Markup {

@@ -1,0 +1,23 @@
+import type { FoundFailure } from '../results/store/campaign-record.js';
+import type { Sighting } from '../results/store/sightings.js';
+import { type Failure, sameFailure } from '../results/verdict/failure.js';
+import { triggerOf } from '../results/verdict/triggers.js';
+
+// A lost write after a power failure must not hide one after a defragmentation. So a hunt stores a few runs for a failure.
+
+export const MOST_VARIANTS = 3;
+
+/** A failure that has a stored run. */
+export type StoredFailure = Failure & Pick<FoundFailure, 'closest' | 'variants'>;
+
+/** The place or the kind of fault that tells this occurrence from others. A failure with a code location needs none. */
+export function closestTo(seen: Sighting | undefined): string | undefined {
+  return seen && seen.place === undefined ? (seen.places?.[0] ?? triggerOf(seen, 0)) : undefined;
+}
+
+export function isNewVariant(seen: Sighting | undefined, stored: StoredFailure): boolean {
+  const { closest, variants = [] } = stored;
+  const own = closestTo(seen);
+  if (!seen || !own || !closest || variants.length >= MOST_VARIANTS || !sameFailure(stored, seen)) return false;
+  return [stored, ...variants].every((each) => ![own, ...(seen.places ?? [])].some((name) => name === each.closest));
+}
