@@ -65,8 +65,9 @@ function ofGuests({ target }: PossibleRuns): (Need | false)[] {
   return ['program', 'cheap-runs', target.system.steadiness !== undefined && 'promised-service'];
 }
 
-function ofDisk({ target, kinds }: PossibleRuns): Need | false {
-  return kinds.includes('power') ? nodeTraitsOf(target.system).program !== undefined && 'messages' : 'no-disk';
+function ofDisk({ target, kinds }: PossibleRuns): Need {
+  if (!kinds.includes('power')) return 'no-disk';
+  return nodeTraitsOf(target.system).program ? 'messages' : 'client';
 }
 
 /** Whether the runs have test commands in place of clients. */

@@ -16,6 +16,11 @@ type Nemeses = RunOptions['nemeses'];
 /** Enough to pay for a run's start and end. With more, a hunt would try fewer clusters and options. */
 export const EPISODES_IN_A_RUN = 8;
 
+/** The episodes of a large cluster are costly, and few bugs need one. */
+export function episodesFor({ nodes }: Pick<RunOptions, 'nodes'>): number {
+  return nodes > 4 ? EPISODES_IN_A_RUN / 2 : EPISODES_IN_A_RUN;
+}
+
 /** The length of an episode, in elections. */
 const ELECTIONS = { from: 2, to: 4 } as const;
 
@@ -103,13 +108,14 @@ export class EpisodeDrawer {
   /** Whether the run has what the schedule wishes for, as far as any run of the target can have that. */
   suits(schedule: DirectedSchedule): boolean {
     const { target } = this.possible;
-    const { outrunsLog, hasTraitors, nodes = 0 } = wishesOf(schedule);
+    const { outrunsLog, mayStick, hasTraitors, nodes = this.run.nodes } = wishesOf(schedule);
     if (hasTraitors && !this.first.run.nemeses.some(({ name }) => name === 'byzantine')) return false;
-    if (outrunsLog && target.isVariable && !this.first.hasTinyLimits) return false;
+    if (target.isVariable && outrunsLog === !this.first.hasTinyLimits) return false;
     // Healing a majority first would add a partition to each of many brief holds.
-    if (this.run.heal && schedule.some(isHold)) return false;
+    if (this.run.heal && (mayStick === false || schedule.some(isHold))) return false;
     if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
-    return !target.drawsSizes || this.run.nodes >= Math.min(nodes, target.system.mostNodes ?? nodes);
+    if (schedule.some(({ options }) => Number(options.victim) > this.run.nodes)) return false;
+    return !target.drawsSizes || this.run.nodes === Math.min(nodes, target.system.mostNodes ?? nodes);
   }
 
   /** The faults of the episode in this place, from 0. */

@@ -4,6 +4,7 @@ import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js
 import { isScripted } from './chosen-nemeses.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { chosenSchedules, withAnyOptions } from './schedules/any-nemesis.js';
+import { COMPOUND_SCENARIOS } from './schedules/compound.js';
 import { CONTESTED_TERMS, RIVAL_CANDIDATES } from './schedules/contested.js';
 import { CRASHES, LOST_VOTES } from './schedules/crashes.js';
 import { FAILED_WRITES } from './schedules/failed-writes.js';
@@ -49,6 +50,8 @@ export type Need =
   | 'no-disk'
   /** Such a program has a disk, and is asked through messages that Assay reads. */
   | 'messages'
+  /** Such a program has a disk, and is asked by its adapter's client. */
+  | 'client'
   /** Such a program is a server, whose runs have episodes. */
   | 'episodes'
   /** No run has shown that Assay cannot see the functions of that server. */
@@ -85,6 +88,11 @@ export interface Cluster {
   readonly has: (need: Need) => boolean;
   readonly possible: PossibleRuns;
 }
+
+/** Only an episode can restrict the load. */
+const WITHOUT_EPISODES = Object.values(COMPOUND_SCENARIOS).filter((steps) =>
+  steps.every(({ options }) => !options.load),
+);
 
 /**
  * Everything that is drawn for a run without episodes. The README says why each family is here. A short hunt misses these known bugs
@@ -132,6 +140,7 @@ export const FAMILIES: readonly Family[] = [
   // The same, for one kind of cluster each.
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
+  { name: 'compound faults',    weight: 300, needs: ['successor', 'client'],     schedules: WITHOUT_EPISODES, isAlone: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: [...TWINS, ...LASTING_TWINS], isAlone: true },

@@ -113,7 +113,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
   const rate = Math.max(scale.rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
   const timeoutMs = wishes.isWaitedOut ? Math.min(...scale.operationTimeoutsMs) : load.pick(scale.operationTimeoutsMs);
   const waits =
-    target.judgesHeals && !hasDefaults && (wishes.mayStick || random.fork('heal').chance(scale.shares.majorityFirst));
+    target.judgesHeals && !hasDefaults && (wishes.mayStick ?? random.fork('heal').chance(scale.shares.majorityFirst));
   const isBusy = wishes.isBusy && takesHighestRate(workload);
   const hasBoundaries = system.takesAnyJson && !hasDefaults && random.fork('values').chance(SHARES.boundaryValues);
   const variety = { share: scale.workloadShare, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT };

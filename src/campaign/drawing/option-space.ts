@@ -6,7 +6,7 @@ import { parseDurationMs } from '../../core/kernel/units.js';
 
 /** Values of an option from which a run draws one. */
 type Range =
-  | { readonly kind: 'choice'; readonly values: readonly string[] }
+  | { readonly kind: 'choice'; readonly values: readonly string[]; readonly isLimit?: boolean }
   | { readonly kind: 'share'; readonly defaultValue: number }
   | { readonly kind: 'duration'; readonly defaultMs: number }
   | { readonly kind: 'number'; readonly defaultValue: number; readonly min: number; readonly max: number };
@@ -39,6 +39,9 @@ export const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
 /** From the least value to 16 times as much. */
 const TINY: Spread = { shorter: 0, longer: 4 };
 
+/** The share of the tiny draws that take the smallest of the numbers which an option lists. */
+const SMALLEST_SHARE = 0.9;
+
 const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
 
 /**
@@ -62,7 +65,7 @@ export function drawOptions(schema: OptionsSchema, random: Random, variety: Vari
       const usualMs = range.defaultMs * tempo;
       if (isDrawn) drawn[name] = asMs(scaled(usualMs, own, durations));
       else if (tempo !== 1) drawn[name] = asMs(usualMs);
-    } else if (isDrawn || (variety.isTiny && range.kind === 'number')) drawn[name] = drawValue(range, own, variety);
+    } else if (isDrawn || (variety.isTiny && mayBeTiny(range))) drawn[name] = drawValue(range, own, variety);
   }
   return drawn;
 }
@@ -106,6 +109,10 @@ export function msOf(option: unknown): number {
   return typeof option === 'number' ? option : (parseDurationMs(String(option)) ?? Number.NaN);
 }
 
+function mayBeTiny(range: Range): boolean {
+  return range.kind === 'number' || (range.kind === 'choice' && range.isLimit === true);
+}
+
 function drawValue(
   range: Exclude<Range, { readonly kind: 'duration' }>,
   random: Random,
@@ -113,7 +120,9 @@ function drawValue(
 ): string {
   switch (range.kind) {
     case 'choice':
-      return random.pick(range.values);
+      return isTiny && mayBeTiny(range) && random.chance(SMALLEST_SHARE)
+        ? String(Math.min(...range.values.map(Number)))
+        : random.pick(range.values);
     case 'share':
       // Average with the default, to stay away from 0 and 1. Clients that hardly ever write would see no write succeed,
       // whatever the system does.
@@ -159,7 +168,13 @@ function rangeOf(field: z.ZodType): Range | undefined {
   if (!parsed.success || parsed.data === undefined) return undefined;
   const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
   if (json.drawn === false) return undefined;
-  if (Array.isArray(json.drawn)) return { kind: 'choice', values: json.drawn.map(String) };
+  if (Array.isArray(json.drawn)) {
+    const values = json.drawn.map(String);
+    // A default of 0 mostly means "no limit". A list with repetitions has its own odds.
+    const isLimit =
+      Number.isInteger(parsed.data) && parsed.data !== 0 && !json.unit && new Set(values).size === values.length;
+    return { kind: 'choice', values, isLimit };
+  }
   const undrawn = (json.undrawn ?? []) as readonly unknown[];
   if (json.enum) return { kind: 'choice', values: json.enum.filter((each) => !undrawn.includes(each)).map(String) };
   if (typeof parsed.data === 'boolean') return { kind: 'choice', values: ['true', 'false'] };

@@ -72,26 +72,3 @@ export const CHANGED_LAGGARDS: readonly DirectedSchedule[] = ['learner', 'learne
     ),
   ],
 );
-
-const SOON = { lastsMs: [200, 500], pausesMs: [100, 300] } as const;
-const ONCE_CAUGHT_UP = { lastsMs: [200, 500], pausesMs: [400, 800] } as const;
-const REPLACED_LEADER = partition({ shape: 'isolate-one', after: 'leader', until: 'served' }, ONCE_CAUGHT_UP);
-
-/** A node that has just caught up may become the leader, and must then pass on what it got to another that lags. */
-export const RELAY_OF_FIVE: DirectedSchedule = [
-  kill({ target: 'one', after: 'calm', until: 'end' }, { ...SOON, nodes: 5 }),
-  REPLACED_LEADER,
-  // The next step waits for this one, and so for the heal.
-  packet({ kind: 'delay', links: 'all', delay: [2, 10], ...AT_RETURN }, ONCE_CAUGHT_UP),
-  { ...REPLACED_LEADER },
-];
-
-/** The same for three nodes: the second falls behind while the first catches up. */
-export const RELAYS: readonly DirectedSchedule[] = [
-  transfer({ to: 'available', after: 'leader' }, SOON),
-  kill({ target: 'one', after: 'leader' }, SOON),
-].map((handover) => [
-  kill({ target: 'one', after: 'calm', until: 'next' }, { ...BEHIND, lastsMs: [1, 2] }),
-  kill({ target: 'one', after: 'leader', until: 'end' }, { ...ONCE_CAUGHT_UP, lastsMs: [800, 1500] }),
-  handover,
-]);

@@ -26,10 +26,13 @@ export interface DirectedNemesis extends Wishes {
 export interface Wishes {
   /** An outage counts only once clients time out. So they do that soon, and the fault does not shrink with the system's timeouts. */
   readonly isWaitedOut?: true;
-  /** The victim should fall behind by more entries than the others keep. The system then gets tiny limits. */
-  readonly outrunsLog?: true;
-  /** The nodes may stay stuck after the heal until the next fault, so the run waits for them there. */
-  readonly mayStick?: true;
+  /** The victim should fall behind by more entries than the others keep. The system then gets tiny limits. False: it should not. */
+  readonly outrunsLog?: boolean;
+  /**
+   * The nodes may stay stuck after the heal until the next fault, so the run waits for a bare majority there. False: it must
+   * not, because that takes a partition, which may change the leader.
+   */
+  readonly mayStick?: boolean;
   /** The traitors are chosen before a crash takes their places, so the run's first episode must have them too. */
   readonly hasTraitors?: true;
   /** Clients do as little as possible, so that parts of the system fall idle. */

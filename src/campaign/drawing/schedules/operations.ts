@@ -1,4 +1,3 @@
-import { ANY_FILE } from '../../../core/ports/file-operations.js';
 import { CUT_OFF as FALLS_BEHIND } from './laggards.js';
 import { CUT_OFF } from './mixing.js';
 import { type DirectedSchedule, kill, maintenance, membership, power, stall, times } from './notation.js';
@@ -30,14 +29,8 @@ export const MAINTENANCE: readonly DirectedSchedule[] = [
   ]),
 ];
 
-/** An operator's request overtakes a busy or paused thread, such as the one that installs a snapshot. */
+/** An operator's request overtakes a paused thread, such as the one that installs a snapshot. */
 export const OVERTAKEN_THREADS: readonly DirectedSchedule[] = [
-  // The restart shows whether the two have replaced each other's files.
-  ...times(3, [
-    FALLS_BEHIND,
-    maintenance({ action: 'all', after: 'heal', at: ANY_FILE }, AT_ONCE),
-    kill({ target: 'one', after: 'heal' }, BRIEFLY),
-  ]),
   ...times(2, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
   [
     stall({ at: 'any', rounds: '10' }, { lastsMs: [50, 150], pausesMs: [10, 10] }),
@@ -49,16 +42,8 @@ export const OVERTAKEN_THREADS: readonly DirectedSchedule[] = [
   ],
 ];
 
-/** Five nodes keep a quorum while one is down and another one leaves or joins. */
-export const CHANGES_WHILE_DOWN: readonly DirectedSchedule[] = ['remove', 'replace'].flatMap((change) => [
-  // The node stays down until the other one is a member again, or the cluster has long refused that.
-  [
-    membership({ change, after: 'calm' }, { lastsMs: [1500, 2500], pausesMs: [20, 300], nodes: 5 }),
-    kill({ target: 'one', after: 'fault', until: 'end' }, BRIEFLY),
-  ],
-  // It misses a removal, and perhaps the addition too.
-  [
-    kill({ target: 'one', after: 'calm' }, { lastsMs: [2000, 5000], pausesMs: [20, 300], nodes: 5, outrunsLog: true }),
-    membership({ change, after: 'fault' }, { lastsMs: [200, 3000], pausesMs: [20, 300] }),
-  ],
+/** A node misses a removal, and perhaps the addition too. Five nodes keep a quorum meanwhile. */
+export const CHANGES_WHILE_DOWN: readonly DirectedSchedule[] = ['remove', 'replace'].map((change) => [
+  kill({ target: 'one', after: 'calm' }, { lastsMs: [2000, 5000], pausesMs: [20, 300], nodes: 5, outrunsLog: true }),
+  membership({ change, after: 'fault' }, { lastsMs: [200, 3000], pausesMs: [20, 300] }),
 ]);

@@ -46,7 +46,7 @@ const STATES: readonly State[] = [
 ];
 
 /** How many families and how many single faults one episode of {@link manyFaults} has. */
-const MANY = { families: 3, faults: 2 } as const;
+const MANY = { families: 2, faults: 3 } as const;
 
 /** Not every mixture suits a run, so this many are offered. */
 const MIXTURES = 6;

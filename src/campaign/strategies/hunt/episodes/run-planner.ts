@@ -4,9 +4,9 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Sources } from '../../../../results/store/sources.js';
 import { drawAuditCrash } from '../../../drawing/audits.js';
 import {
-  EPISODES_IN_A_RUN,
   type Episode,
   EpisodeDrawer,
+  episodesFor,
   numbered,
   withEpisodes,
   withFewKeys,
@@ -19,7 +19,7 @@ import { sourcesFor } from './sources.js';
 import { episodeNumbers, type Origin, tallyPlanned, usualWork } from './tally.js';
 
 /** Of each five runs, these have another workload than the main one. */
-const OTHER_WORKLOAD = [true, false, false, false, true];
+const OTHER_WORKLOAD = [false, true, false, false, true];
 
 /** The most of the runs that sources get to themselves. One that begins late is far behind, and would get all for long. */
 const WHOLE_RUNS = 0.6;
@@ -85,7 +85,7 @@ export class RunPlanner {
       if (await this.addFrom(source)) break;
     }
     if (!this.begun) return undefined;
-    for (let place = 1; place < EPISODES_IN_A_RUN; place++)
+    for (let place = 1; place < episodesFor(this.begun.run); place++)
       for (const source of this.dueSources()) if (await this.addFrom(source)) break;
     const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.given.drawer.possible());
     return episodes.length > 0 ? { run, origins: episodes } : undefined;
@@ -94,8 +94,8 @@ export class RunPlanner {
   /** The one that would have had least of its share in the middle of its next episode comes first. */
   private dueSources(): Source[] {
     const { sources, given, random } = this;
-    const used = ({ name, share }: Source): number =>
-      ((sources.bySource[name]?.work ?? 0) + usualWork(sources) / 2) / share;
+    const used = ({ name, share, headStart = 0 }: Source): number =>
+      ((sources.bySource[name]?.work ?? 0) + usualWork(sources) * (0.5 - headStart)) / share;
     return random.shuffle(sourcesFor(given.drawer.target)).sort((left, right) => used(left) - used(right));
   }
 
@@ -107,7 +107,7 @@ export class RunPlanner {
 
   private async wholeRunOf(source: Source): Promise<Plan | undefined> {
     const context = await this.context();
-    for (const { name, run } of leastTriedFirst((await source.runs?.(context)) ?? [], context))
+    for (const { name, run } of leastTriedFirst((await source.runs?.(context)) ?? [], source, context))
       if (run && (await this.given.avoiding(run)).nemeses.length === run.nemeses.length)
         return planOf(source.name, run, name);
     return undefined;
@@ -117,8 +117,10 @@ export class RunPlanner {
   private async addFrom(source: Source): Promise<boolean> {
     const context = await this.context();
     const { possible, random } = context;
-    for (const scenario of leastTriedFirst((await source.scenarios?.(context)) ?? [], context)) {
+    for (const scenario of leastTriedFirst((await source.scenarios?.(context)) ?? [], source, context)) {
       const { name, parts = [], schedule } = scenario;
+      // The source's other scenarios may need another cluster, and this one must not use up their time.
+      if (parts.length === 0 && this.episodes.some((each) => each.name === name)) continue;
       if (!(await possible.firstOf([schedule]))) continue;
       const drawer = this.begun ?? (await this.beginWith(schedule));
       if (!drawer.suits(schedule)) continue;
@@ -139,7 +141,7 @@ export class RunPlanner {
   private async beginWith(schedule: DirectedSchedule): Promise<EpisodeDrawer> {
     const { outline } = this;
     const { drawer, seed } = this.given;
-    const nodes = Math.max(outline.nodes, wishesOf(schedule).nodes ?? 0);
+    const nodes = wishesOf(schedule).nodes ?? outline.nodes;
     const families = onlyFamily([schedule.map((nemesis) => ({ ...nemesis, nodes }))]);
     return new EpisodeDrawer(await drawer.firstPossible(seed, { families, outline }), await drawer.possible(), {
       startCost: this.sources.startCost,
@@ -147,8 +149,12 @@ export class RunPlanner {
   }
 }
 
-function leastTriedFirst<Item extends Counted>(items: readonly Item[], { random, tried }: SourceContext): Item[] {
-  return random.shuffle(items).sort((left, right) => {
+function leastTriedFirst<Item extends Counted>(
+  items: readonly Item[],
+  { headStart }: Source,
+  { random, tried }: SourceContext,
+): Item[] {
+  return (headStart ? items : random.shuffle(items)).toSorted((left, right) => {
     const others = namesOf(right).map(tried);
     return (
       namesOf(left)

@@ -10,6 +10,8 @@ export interface Source {
   readonly name: string;
   /** Its part of the CPU time, relative to the other sources that have something for the cluster. */
   readonly share: number;
+  /** So many of its episodes do not count against that share, and so come early. It then offers the most promising first. */
+  readonly headStart?: number;
   /** The search takes the least tried one that is possible. */
   scenarios?(context: SourceContext): readonly Scenario[] | Promise<readonly Scenario[]>;
   runs?(context: SourceContext): Promise<readonly WholeRun[]>;

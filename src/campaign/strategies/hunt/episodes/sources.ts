@@ -11,7 +11,7 @@ import { singleNode } from './single-node.js';
 import type { Source, SourceContext, WholeRun } from './source.js';
 import { variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
-import { written } from './written-scenarios.js';
+import { compound, written } from './written-scenarios.js';
 
 const CHOSEN: Source = {
   name: 'chosen-nemeses',
@@ -26,19 +26,20 @@ const CHOSEN: Source = {
 /** Where the episodes of a server come from, after the standard scenarios. The manual describes each source. */
 // biome-ignore format: a table
 export const SOURCES: readonly Source[] = [
+  { name: 'compound-faults',  share: 8,   scenarios: compound, headStart: 16 },
   { name: 'faults-in-states', share: 3,   scenarios: faultsInStates },
-  { name: 'many-faults',      share: 3,   scenarios: manyFaults },
+  { name: 'many-faults',      share: 3,   scenarios: manyFaults, headStart: 1.5 },
   { name: 'lagging-nodes',    share: 3,   scenarios: written('laggards') },
   { name: 'leader-changes',   share: 3,   scenarios: written('leaders') },
   { name: CRASH_SOURCE,       share: 3,   scenarios: written('files') },
   { name: 'operator-actions', share: 3,   scenarios: written('operators') },
-  { name: 'thread-pauses',    share: 5,   scenarios: written('threads') },
+  { name: 'thread-pauses',    share: 5,   scenarios: written('threads'), headStart: 3 },
   { name: 'member-changes',   share: 2,   scenarios: written('members') },
-  { name: 'variations',       share: 2,   scenarios: variations },
+  { name: 'variations',       share: 2,   scenarios: variations, headStart: 1.5 },
   { name: 'bad-disks',        share: 1,   scenarios: written('disks') },
   { name: 'bad-networks',     share: 1,   scenarios: written('networks') },
-  { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads },
-  { name: 'single-node',      share: 0.4, runs: singleNode },
+  { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8 },
+  { name: 'single-node',      share: 0.4, runs: singleNode, headStart: 0.7 },
   { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
   { name: 'rare-assertions',  share: 8,   runs: rareAssertions },

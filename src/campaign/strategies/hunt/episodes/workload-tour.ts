@@ -12,16 +12,14 @@ import { electionMsOf } from '../../../drawing/scales.js';
 import type { Target } from '../../../drawing/target.js';
 import type { SourceContext, WholeRun } from './source.js';
 
-const SHORT = { timeLimitMs: 4000, concurrency: 10 } as const;
+/** So many clients that each node has some with long watches, and others are free meanwhile. */
+const SHORT = { timeLimitMs: 4000, concurrency: 24 } as const;
 
 /** Operations a second: for a workload that says how it races, and for the others. */
-const RATES = { racing: 150, usual: 30 } as const;
+const RATES = { racing: 150, usual: 20 } as const;
 
 /** Long enough for the others to take over, and for what the leader has promised its clients to expire. */
 const PAUSED_ELECTIONS = 3;
-
-/** So many clients that each node has some with long watches, and others are free meanwhile. */
-const LASTING = { concurrency: 24, rate: 20 } as const;
 
 /** A compaction would end the watches of a node that lags, before they show what its snapshot does to them. */
 const WHOLE_HISTORY = { compactions: '0' } as const;
@@ -42,15 +40,18 @@ export async function tourOfWorkloads({
   const { target } = possible;
   if (target.quarry.workload || target.quarry.nemeses) return [];
   const runs: WholeRun[] = [];
-  for (const workload of target.workloads.filter(
-    (each) => each.onlyTogether && !withFewKeys(target.plain(seed), each),
-  )) {
+  const workloads = target.workloads.filter((each) => each.onlyTogether && !withFewKeys(target.plain(seed), each));
+  // What clients keep open has the most code of its own.
+  for (const workload of [...workloads.filter(hasLives), ...workloads.filter((each) => !hasLives(each))]) {
     runs.push({
       name: `${workload.name} through a snapshot and restarts`,
       run: await runOf(workload, outlivingFaults, possible, seed),
     });
     if (hasLives(workload) || workload.atHighestRate)
-      runs.push({ name: `${workload.name} with a paused leader`, run: await runOf(workload, busy, possible, seed) });
+      runs.push({
+        name: `${workload.name} with a lagging node and a paused leader`,
+        run: await runOf(workload, busy, possible, seed),
+      });
   }
   return runs;
 }
@@ -80,13 +81,30 @@ async function runOf(
   return tolerable && possible.withEvidence(tolerable);
 }
 
-/** A short and busy run, in which the leader is paused once. */
+/** A short and busy run. A follower that lags keeps its clients, and then the leader hangs: at first only in its syncs. */
 const busy: Visit = ({ atHighestRate }, { timing = {} }) => {
-  const duration = asMs(PAUSED_ELECTIONS * electionMsOf(timing));
+  const elections = (count: number) => asMs(count * electionMsOf(timing));
+  const hang = {
+    target: 'leader',
+    after: 'calm',
+    interval: '1000ms',
+    duration: elections(atHighestRate ? 1.5 : PAUSED_ELECTIONS),
+  };
   return {
     workloadOptions: { ...atHighestRate },
     rate: atHighestRate ? RATES.racing : RATES.usual,
-    nemeses: [step('pause', { target: 'leader', after: 'calm', interval: '2000ms', duration })],
+    nemeses: [
+      step('packet', {
+        kind: 'delay',
+        links: 'one-node',
+        victim: '2',
+        after: 'calm',
+        interval: '300ms',
+        duration: '2500ms',
+      }),
+      ...(atHighestRate ? [] : [step('disk', { kind: 'slow', ...hang, delay: hang.duration, duration: '1ms' })]),
+      step('pause', hang),
+    ],
   };
 };
 
@@ -99,7 +117,7 @@ const outlivingFaults: Visit = (workload, { system, quarry, scale, isVariable, t
   const elections = (count: number) => asMs(count * electionMs);
   const tiny = isVariable ? drawOptions(system.options, new Random(seed).fork('tiny limits'), TINY_LIMITS) : {};
   return {
-    ...LASTING,
+    rate: RATES.usual,
     systemOptions: { ...variedAmong(system, tiny), ...quarry.systemOptions },
     workloadOptions: {
       ...acceptedBy(workload.options, WHOLE_HISTORY),

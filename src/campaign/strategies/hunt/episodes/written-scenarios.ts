@@ -1,10 +1,11 @@
 import { LATE_MESSAGES } from '../../../drawing/classics.js';
 import { type Family, nemesesOf, schedulesOf } from '../../../drawing/families.js';
+import { COMPOUND_SCENARIOS } from '../../../drawing/schedules/compound.js';
 import { CONTESTED_TERMS } from '../../../drawing/schedules/contested.js';
 import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
 import { CRASHES } from '../../../drawing/schedules/crashes.js';
 import { FAILED_WRITES } from '../../../drawing/schedules/failed-writes.js';
-import { CHANGED_LAGGARDS, RELAY_OF_FIVE, RELAYS, SETBACKS } from '../../../drawing/schedules/laggards.js';
+import { CHANGED_LAGGARDS, SETBACKS } from '../../../drawing/schedules/laggards.js';
 import { JOINS, MEETINGS, RECALLED_MEMBERS, SLOW_CHANGES } from '../../../drawing/schedules/meetings.js';
 import { BAD_NETWORKS, SPLITS } from '../../../drawing/schedules/mixing.js';
 import { once } from '../../../drawing/schedules/notation.js';
@@ -24,15 +25,11 @@ type Group = Pick<Family, 'name' | 'needs' | 'schedules'>;
 
 const PARTIAL_LOADS = (['reads', 'none', 'updates'] as const).flatMap(changesOfLeader);
 
-const relays: Group['schedules'] = ({ possible }) =>
-  Math.max(...possible.target.sizes()) >= 5 ? [RELAY_OF_FIVE, ...RELAYS] : [...RELAYS];
-
 // biome-ignore format: a table
 const GROUPS = {
   laggards: [
     { name: 'faults while a node catches up',   needs: ['successor'],              schedules: SETBACKS },
     { name: 'faults while a node joins',        needs: ['leader'],                 schedules: JOINS },
-    { name: 'a leader that has just caught up', needs: ['successor'],              schedules: relays },
     { name: 'thread pauses while a node lags',  needs: ['successor', 'functions'], schedules: [HELD_LAGGARD] },
   ],
   leaders: [
@@ -81,4 +78,8 @@ export function written(topic: keyof typeof GROUPS): (context: SourceContext) =>
           schedule: once(schedule),
         })),
       );
+}
+
+export function compound({ has }: SourceContext): Scenario[] {
+  return has('successor') ? Object.entries(COMPOUND_SCENARIOS).map(([name, schedule]) => ({ name, schedule })) : [];
 }

@@ -85,6 +85,13 @@ describe('the sources of episodes', () => {
     expect(new Set(early.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 4, 5, 7]));
   });
 
+  it('play each compound scenario within ten runs, without partitions that would change its leader', async () => {
+    const { record, runs } = await hunted({ runs: 10 });
+    expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual([]);
+    const scripted = runs.filter(({ nemeses }) => nemeses.some(({ options }) => options.victim));
+    expect(new Set(scripted.map(({ heal }) => heal))).toEqual(new Set([undefined]));
+  });
+
   it('repeat no pair of a fault and a state while others are untried', () => {
     const { scenarios = [], episodes } = long.bySource['faults-in-states'] ?? {};
     expect(scenarios.filter((name) => long.record.sources?.tried[name])).toHaveLength(Number(episodes));
@@ -119,7 +126,7 @@ describe('the sources of episodes', () => {
 
   it('give the main workload three nodes early, and name the runs of other workloads that are still to come', async () => {
     const { runs, record } = await hunted({ runs: 9, options: { workload: undefined } });
-    const mixed = runs.slice(2).filter((run) => episodesIn(run) === 8);
+    const mixed = runs.slice(2).filter((run) => run.nodes > 1 && episodesIn(run) > 1);
     expect(mixed.map(({ workload, nodes }) => `${workload} ${nodes}`)).toContain('register 3');
     expect(new Set(mixed.map(({ workload }) => workload)).size).toBeGreaterThan(1);
     const others = sourceRows(record)?.find(({ name }) => name === 'other-workloads');

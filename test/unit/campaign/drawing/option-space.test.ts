@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { drawOptions, NEAR_DEFAULT } from '../../../../src/campaign/drawing/option-space.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import openraft from '../../../../src/systems/openraft.js';
+
+it('tiny limits mostly take the smallest of the numbers that an option lists', () => {
+  const variety = { share: 0, isTiny: true, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT };
+  const drawn = Array.from({ length: 50 }, (_, seed) => drawOptions(openraft.options, new Random(seed), variety));
+  expect(drawn.filter(({ snapshotEntries }) => snapshotEntries === '3').length).toBeGreaterThan(40);
+  expect(drawn.filter((options) => 'purge' in options)).toEqual([]);
+});
