@@ -126,17 +126,21 @@ export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
     kill({ ...ONE, after: 'election' }, { ...AT_ONCE, isUnscaled: true }),
     pause({ ...ONE, after: 'leader' }, AT_ONCE),
   ]),
-  'late answers reach a paused leader': scenario({ nodes: 3 }, [
-    packet({ kind: 'delay', links: 'one-node', delay: [200, 400], ...FOLLOWER, until: 'fault' }, AT_ONCE),
-    pause(
-      { ...ONE, ...LEADER, resume: 'requests-first', after: 'fault', until: 'served' },
-      { ...A_WHILE, pausesMs: [800, 1500] },
-    ),
-  ]),
+  'late answers reach a paused leader': scenario(
+    { nodes: 3 },
+    [
+      packet({ kind: 'delay', links: 'one-node', delay: [200, 400], ...FOLLOWER, until: 'fault' }, AT_ONCE),
+      pause(
+        { ...ONE, ...LEADER, resume: 'requests-first', after: 'fault', until: 'served' },
+        { ...A_WHILE, pausesMs: [800, 1500] },
+      ),
+    ],
+    3,
+  ),
   // A later election would hide a leader that still waits for its successor.
-  'a failed transfer of leadership': scenario({ nodes: 3 }, [transfer({ to: 'isolated' }, AT_ONCE)]),
+  'a failed transfer of leadership': scenario({ nodes: 3 }, [transfer({ to: 'isolated' }, SOON)], 3),
   // Of three nodes, a joint configuration would never need the one that leaves.
-  'a quorum needs a laggard that is leaving': scenario({ nodes: 4, outrunsLog: true, favours: { changes: 'joint' } }, [
+  'a quorum needs a laggard that is leaving': scenario({ nodes: 4, outrunsLog: true }, [
     partition({ ...ALONE, ...FOLLOWER }, { ...A_WHILE, lastsMs: [2500, 4000] }),
     membership({ change: 'joint', after: 'fault', until: 'end' }, SOON),
     kill({ ...ONE, ...THIRD, after: 'heal', until: 'served' }, SOON),
