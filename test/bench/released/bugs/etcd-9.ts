@@ -15,11 +15,11 @@ export default {
     const leaderAt = (atUs: number) =>
       lines.findLast(({ timeUs, text }) => timeUs <= atUs && text.includes('became leader'))?.node;
     const hasDeposedLeader = faults.some(
-      ({ phase, fault, timeUs }) =>
+      ({ phase, fault, timeUs, beganUs = timeUs }) =>
         phase === 'inject' &&
         timeUs > fromUs - 30e6 &&
         (fault.kind === 'pause' || fault.kind === 'disk-slow') &&
-        fault.nodes.some((node) => node === leaderAt(timeUs) && node !== leaderAt(Number.POSITIVE_INFINITY)),
+        fault.nodes.some((node) => node === leaderAt(beganUs) && node !== leaderAt(Number.POSITIVE_INFINITY)),
     );
     return /^(lost-instance|two-holders)$/.test(rule) && hasDeposedLeader;
   },
