@@ -76,7 +76,7 @@ export class SearchLedger implements Ledger {
     if (record.hunt && run.sightings)
       record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
     this.addFailures(run);
-    if (record.hunt && run.options.audits) this.addVariant(run);
+    if (record.hunt && run.yields) this.addVariant(run);
     this.discardUnused(run.runId);
     // Such a search has ended, and need not wait for its other runs.
     if (this.environment.failFast && run.failures.length > 0) void this.settle();

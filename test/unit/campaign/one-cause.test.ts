@@ -139,10 +139,14 @@ it('a hunt with episodes keeps another run of a failure, but only after another 
     1,
     () => ({ rule: 'LostWrite', checker: 'LostWrite' }),
     (_, request) => {
-      const { number = 0, options } = request;
+      const { number = 0 } = request;
       const reading = readingOf(runWith([faults[number - 1] ?? KILL, 'LostWrite']), request, false);
       const runId = reading.isKept ? `run-${number}` : undefined;
-      return { runId, sightings: sightingsIn(reading, undefined), options: { ...options, audits: true } };
+      return {
+        runId,
+        sightings: sightingsIn(reading, undefined),
+        yields: { start: { work: 0, reached: [] }, episodes: [] },
+      };
     },
   );
   const { record } = await hunt(

@@ -80,10 +80,6 @@ export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
   'maintenance while a snapshot is installed': scenario(SMALL, MAINTAINED_LAGGARD, 2),
   'a lost leader while a node catches up': scenario(SMALL, leaderLost(partition(ALONE, AT_ONCE)), 2),
   'two crashes while a node catches up': scenario(SMALL, leaderLost(kill(ONE, AT_ONCE)), 2),
-  'a snapshot replaces an unfinished change of members': scenario(SMALL, [
-    partition({ ...ALONE, until: 'served' }, { ...AT_ONCE, lastsMs: [50, 300] }),
-    membership({ change: 'remove', ...FOLLOWER, after: 'fault' }, AT_ONCE),
-  ]),
   'maintenance on a full disk': scenario(SMALL, [
     disk({ kind: 'full', ...ONE, ...FOLLOWER }, A_WHILE),
     maintenance({ ...MAINTAINS, after: 'fault' }, { ...AT_ONCE, isUnscaled: true }),
@@ -119,13 +115,6 @@ export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
     kill({ ...ONE, ...THIRD, after: 'fault', until: 'end' }, AT_ONCE),
   ]),
   'a leader with one minority after another': scenario({ nodes: 7 }, MINORITIES, 3),
-  'a new leader restarts before its first commit': scenario(SMALL, [
-    kill({ ...ONE, ...FOLLOWER, until: 'next' }, AT_ONCE),
-    { ...SLOW_LINKS, pausesMs: [500, 700] },
-    partition({ ...ALONE, after: 'leader', until: 'served' }, AT_ONCE),
-    kill({ ...ONE, after: 'election' }, { ...AT_ONCE, isUnscaled: true }),
-    pause({ ...ONE, after: 'leader' }, AT_ONCE),
-  ]),
   'late answers reach a paused leader': scenario(
     { nodes: 3 },
     [

@@ -26,7 +26,7 @@ const CHOSEN: Source = {
 /** Where the episodes of a server come from, after the standard scenarios. The manual describes each source. */
 // biome-ignore format: a table
 export const SOURCES: readonly Source[] = [
-  { name: 'compound-faults',  share: 8,   scenarios: compound, headStart: 16 },
+  { name: 'compound-faults',  share: 8,   scenarios: compound, headStart: 20 },
   { name: 'faults-in-states', share: 3,   scenarios: faultsInStates },
   { name: 'many-faults',      share: 3,   scenarios: manyFaults, headStart: 1.5 },
   { name: 'lagging-nodes',    share: 3,   scenarios: written('laggards') },
