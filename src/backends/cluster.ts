@@ -125,6 +125,8 @@ export interface NodeObservers {
   readonly onCall: (timeUs: Micros, node: NodeId, text: string) => void;
   /** Receives what a program writes to its stderr, in pieces, during the run. */
   readonly onStderr: (node: NodeId, bytes: Buffer) => void;
+  /** Receives the real time of each turn that a simulated program takes in its first second after a restart. */
+  readonly onRestartTime: (ms: number) => void;
   /** Receives each line that a `LineProtocol` saves to a file, during the run. */
   readonly onSave: (file: string, line: string) => void;
 }

@@ -140,6 +140,7 @@ async function performOnce(
     onLog: signs.onLog,
     onEpisodeEnd,
     onEpisodeBoundary: episodes?.onEpisodeBoundary,
+    onRestartTime: stopwatch.countRestart,
     catalogue,
     needsOnlyVerdict,
     dropReplayableTrace: true,

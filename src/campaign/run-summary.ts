@@ -97,8 +97,8 @@ export function suspicionsOf({ checks }: RunSummary): RunSummary['checks'] {
 /** The real time that a run like this needs. One with episodes leaves out those for which the budget has no time. */
 export function leastMsOf({ options, wallMs, spentMs = {} }: RunSummary): number {
   const episodes = episodesIn(options);
-  const { starts = 0, load = wallMs, rest = 0, checks = 0, assay = 0 } = spentMs;
-  return episodes === 0 ? wallMs : starts + load * Math.min(1, 3 / episodes) + rest + checks + assay;
+  const { starts = 0, load = wallMs, restarts = 0, rest = 0, checks = 0, assay = 0 } = spentMs;
+  return episodes === 0 ? wallMs : starts + (load + restarts) * Math.min(1, 3 / episodes) + rest + checks + assay;
 }
 
 /** What a campaign records of a run. */

@@ -20,6 +20,13 @@ export class Stopwatch {
     this.use = use;
   };
 
+  /** Counts time that has just passed for a restart, unless the whole run counts as something else, such as a repeat. */
+  readonly countRestart = (ms: number): void => {
+    if (this.use !== 'load' && this.use !== 'rest') return;
+    this.spent.restarts = (this.spent.restarts ?? 0) + ms;
+    this.sinceMs += ms;
+  };
+
   /** Counts the work for this use, and then goes back to the former one. */
   async during<Result>(use: Use, work: () => Promise<Result>): Promise<Result> {
     const former = this.use;

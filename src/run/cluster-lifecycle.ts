@@ -41,6 +41,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
     signal: run.signal,
     onNote: run.note,
     onTcpWait: recordingTcpWaits(run),
+    onRestartTime: run.environment.onRestartTime,
     onProgress: (text) => run.progress.say(text),
     ...faultSettings(run),
     ...simulatorSettings(run),

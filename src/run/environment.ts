@@ -26,6 +26,8 @@ export interface Draw {
 interface RunObservers {
   /** Called when the run begins to spend its time on something else. */
   readonly onUse: (use: Use) => void;
+  /** Receives the real time of each turn that a simulated program takes in its first second after a restart. */
+  readonly onRestartTime: (ms: number) => void;
   /** Receives every event of the history and the trace. */
   readonly onEvent: (event: RunEvent) => void;
   /** Receives the operations of a workload that has `simplerThan`. */

@@ -23,7 +23,7 @@ import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../results/store/known-failures.js';
 import { HUNT_FILE } from '../../results/store/results.js';
-import { describeTimeSpent } from '../../results/store/time-spent.js';
+import { describeRestarts, describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
@@ -161,7 +161,13 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
       (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
     ),
     ...((verbose && sourceRows(record)?.map(describeSource)) || []),
-    ...(isHunt ? [...describeHunted(record), ...coverage, verbose && describeTimeSpent(record.search?.spentMs)] : []),
+    ...(isHunt
+      ? [
+          ...describeHunted(record),
+          ...coverage,
+          (verbose ? describeTimeSpent : describeRestarts)(record.search?.spentMs),
+        ]
+      : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),
     ...(record.finished ? (verbose ? scopeLines : briefScopeLines)(scopeOf(record)) : []),

@@ -15,14 +15,25 @@ export type OnStep = (step: string) => void;
 
 /** Performs a slow step whose result is cached, and reports its start and its end to {@link watchBuilds}. */
 export async function announcingBuild<T>(doing: string, build: (onStep: OnStep) => Promise<T>): Promise<T> {
+  const { onStep, end } = announceBuild(doing);
+  try {
+    return await build(onStep);
+  } finally {
+    end();
+  }
+}
+
+/** The same for a step that cannot be awaited. The caller must end it. */
+export function announceBuild(doing: string): { readonly onStep: OnStep; readonly end: () => void } {
   const channel = new BroadcastChannel(CHANNEL).unref();
   channel.postMessage({ doing, isOver: false } satisfies BuildEvent);
-  try {
-    return await build((step) => channel.postMessage({ doing, isOver: false, step } satisfies BuildEvent));
-  } finally {
-    channel.postMessage({ doing, isOver: true } satisfies BuildEvent);
-    channel.close();
-  }
+  return {
+    onStep: (step) => channel.postMessage({ doing, isOver: false, step } satisfies BuildEvent),
+    end() {
+      channel.postMessage({ doing, isOver: true } satisfies BuildEvent);
+      channel.close();
+    },
+  };
 }
 
 /** Listens to the builds of all threads of this process, until the returned function is called. */

@@ -232,6 +232,7 @@ export class GuestNode extends SimNode {
         this.outlets?.onDiskStep(step, path);
         options.onDiskStep?.(world.nowUs, id, step, path, !host.hasSent);
       },
+      onEarlyTurn: this.incarnation > 1 ? options.onRestartTime : undefined,
       onCalls: (...calls) => this.calls.set(this.incarnation, calls),
       onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),
       onEnd: (ending) => this.ended(ending),

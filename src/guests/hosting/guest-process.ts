@@ -36,6 +36,9 @@ const MOST_BYTES_TEXT = `${MOST.bytes / 2 ** 20} MiB`;
  */
 const SPIN_US = 10_000;
 
+/** A server loads much of its code only after it listens, when its peers and clients come back. */
+const EARLY_US = 1_000_000;
+
 /** How a process ended when no fault had stopped it. */
 export type Ending = Exclude<Halt, { kind: 'waits' }>;
 
@@ -68,6 +71,8 @@ export interface ProcessContext extends Equipment {
   readonly outlets?: OutletFinder | undefined;
   /** Present if the machine has volumes. */
   readonly mount?: ((time: ProcessTime, wallUs: () => Micros) => Kernel['mounts']) | undefined;
+  /** Receives the real time of each turn in the process's first {@link EARLY_US}. */
+  readonly onEarlyTurn?: ((ms: number) => void) | undefined;
   readonly onCalls: Kernel['countCalls'];
   readonly onCall: ((timeUs: Micros, text: string) => void) | undefined;
   readonly onEnd: (ending: Ending) => void;
@@ -109,7 +114,7 @@ export class GuestProcess implements Machine {
 
   constructor(private readonly context: ProcessContext) {
     const { world, node, tcp, host, boot, caveats, onDiskStep, onCalls, onCall, freeLogs = [] } = context;
-    const time = new ProcessTime(world, node, () => this.turn());
+    const time = new ProcessTime(world, node, () => this.timedTurn());
     this.name = context.hostName ?? host.name;
     this.args = context.args;
     this.env = {
@@ -286,6 +291,13 @@ export class GuestProcess implements Machine {
 
   private floods(): boolean {
     return this.outputBytes > MOST.bytes || this.time.deferred > MOST.effects;
+  }
+
+  private timedTurn(): void {
+    const { onEarlyTurn, world } = this.context;
+    const beganMs = onEarlyTurn && world.nowUs < this.startsAtUs + EARLY_US ? performance.now() : undefined;
+    this.turn();
+    if (beganMs !== undefined) onEarlyTurn?.(performance.now() - beganMs);
   }
 
   private turn(): void {

@@ -184,14 +184,10 @@ export class NativeProcess implements Guest {
       wire.send('putText', { path, content });
     for (const path of Object.keys(LIVE_FILES)) wire.send('putText', { path, isLive: true });
     for (const segment of boot.segments) wire.send('putSegment', segment);
-    for (const path of launch.shared) wire.send('share', { path, pathOnMachine: path });
-    for (const [path, source] of Object.entries(launch.mounted ?? {}))
-      wire.send('share', { path, pathOnMachine: source });
-    for (const [path, target] of Object.entries(launch.links ?? {})) wire.send('shareLink', { path, target });
     // An archive from before that has no answer.
     if (this.kernel.preparesJvms && askHost('whether JVMs are prepared', [], () => true, false))
       wire.send('prepareJvms', { path: SEEN_CACHE, pathOnMachine: javaCache() });
-    wire.send('root', { image: launch.image ?? '', workingFolder: launch.folder ?? machine.folder });
+    this.supervisor.share(launch, launch.folder ?? machine.folder);
     this.sendCommand(launch.args);
     const process = { seed: random.uint32(), firstPid: boot.lastPid + 1, program: this.asSeen(launch.file) };
     wire.send('start', {

@@ -4,11 +4,12 @@ import { thisArchitecture } from '../../backends/architecture.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { readNow, takePipes } from '../lock-step/pipes.js';
-import { nodeLimits } from '../node-limits.js';
+import { type NodeLimits, nodeLimits } from '../node-limits.js';
 import { type Build, buildSupervisor } from './build.js';
 import { refuseEmulator } from './emulator.js';
 import { ERROR } from './errno.js';
-import type { Report } from './wire/messages.js';
+import type { Launch } from './launch.js';
+import type { Answer, Order, Report } from './wire/messages.js';
 import { Wire } from './wire/wire.js';
 
 const OTHER_WAYS =
@@ -19,6 +20,9 @@ const ALLOW_NAMESPACES =
   'In Docker: start the container with --security-opt seccomp=unconfined --security-opt apparmor=unconfined ' +
   '--security-opt systempaths=unconfined.';
 
+/** In virtual time, which passes only while a program waits. */
+const LONGEST_ALONE_US = 600_000_000;
+
 /** The process that supervises one process of a node, with all its threads and children. */
 export class Supervisor {
   readonly wire: Wire;
@@ -26,8 +30,7 @@ export class Supervisor {
   failure: string | undefined;
   private readonly stderr: number;
 
-  constructor({ supervisor, vdso }: Build) {
-    const { memoryMiB, diskMiB, threads } = nodeLimits();
+  constructor({ supervisor, vdso }: Build, { memoryMiB, diskMiB, threads }: NodeLimits = nodeLimits()) {
     const args = [vdso, memoryMiB, diskMiB, threads].map(String);
     const { ours, childs } = takePipes();
     // Reopen our ends through /proc to get blocking descriptors; the originals are non-blocking.
@@ -51,6 +54,44 @@ export class Supervisor {
       what: `lost its supervisor: ${this.failure}`,
       wayOut: 'This is not a bug in the program. If `assay doctor` finds nothing missing, please report it.',
     };
+  }
+
+  /** Before the start: gives the program the files of this machine or of its image. */
+  share(launch: Launch, workingFolder: string): void {
+    const { wire } = this;
+    for (const path of launch.shared) wire.send('share', { path, pathOnMachine: path });
+    for (const [path, source] of Object.entries(launch.mounted ?? {}))
+      wire.send('share', { path, pathOnMachine: source });
+    for (const [path, target] of Object.entries(launch.links ?? {})) wire.send('shareLink', { path, target });
+    wire.send('root', { image: launch.image ?? '', workingFolder });
+  }
+
+  /**
+   * Runs a program outside any simulation, and ends the supervisor.
+   *
+   * @param handle a question that it does not answer fails with ENOENT
+   */
+  runAlone(
+    start: Partial<Order<'start'>>,
+    handle?: (report: Report) => Answer | undefined,
+  ): Report<'exited' | 'killed' | 'unsupported'> {
+    const { wire } = this;
+    try {
+      wire.send('start', { firstPid: 2, hostName: 'alone', ...start });
+      wire.send('turn');
+      for (;;) {
+        const report = this.receive();
+        if (report.kind === 'exited' || report.kind === 'killed' || report.kind === 'unsupported') return report;
+        const answer = handle?.(report);
+        if (report.isQuestion) wire.send('answer', answer ?? { result: ERROR.ENOENT });
+        if (report.kind !== 'waits') continue;
+        if (report.untilUs < 0 || report.untilUs > LONGEST_ALONE_US)
+          return { ...report, kind: 'unsupported', what: 'does not end', wayOut: '' };
+        wire.send('turn', { nowUs: report.untilUs });
+      }
+    } finally {
+      this.end();
+    }
   }
 
   end(): void {
@@ -97,20 +138,9 @@ export async function workingSupervisor(): Promise<Build> {
 function tryOut(build: Build): string | undefined {
   const supervisor = new Supervisor(build);
   const { wire } = supervisor;
-  try {
-    wire.send('root', { workingFolder: '/' });
-    for (const text of ['sh', '-c', ':']) wire.send('argument', { text });
-    wire.send('start', { firstPid: 2, hostName: 'trial', program: '/bin/sh' });
-    wire.send('turn');
-    for (;;) {
-      const report = supervisor.receive();
-      if (report.isQuestion) wire.send('answer', { result: ERROR.ENOENT });
-      else if (report.kind === 'waits') wire.send('turn', { nowUs: report.untilUs });
-      else if (report.kind === 'exited') return report.code === 0 ? undefined : `/bin/sh exits with ${report.code}`;
-      else if (report.kind === 'killed') return '/bin/sh dies';
-      else if (report.kind === 'unsupported') return supervisor.failure ?? report.what;
-    }
-  } finally {
-    supervisor.end();
-  }
+  wire.send('root', { workingFolder: '/' });
+  for (const text of ['sh', '-c', ':']) wire.send('argument', { text });
+  const end = supervisor.runAlone({ program: '/bin/sh' });
+  if (end.kind === 'exited') return end.code === 0 ? undefined : `/bin/sh exits with ${end.code}`;
+  return end.kind === 'killed' ? '/bin/sh dies' : (supervisor.failure ?? end.what);
 }

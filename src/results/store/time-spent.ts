@@ -7,6 +7,8 @@ const USES = {
   starts: 'starts',
   /** Operations and faults, and the recovery after each episode. */
   load: 'load',
+  /** A simulated node's first second after each restart. */
+  restarts: 'restarts',
   /** Everything in a run after its last fault: recovery, final reads and the last phase. */
   rest: 'quiet periods',
   /** Judging a run. Records of older versions count that as `assay`. */
@@ -24,7 +26,9 @@ export type Use = keyof typeof USES;
 const ALL = Object.keys(USES) as [Use, ...Use[]];
 
 /** The parts of a run that is performed for the first time. */
-export const NEW_RUNS: readonly Use[] = ['starts', 'load', 'rest', 'checks'];
+export const NEW_RUNS: readonly Use[] = ['starts', 'load', 'restarts', 'rest', 'checks'];
+
+const NOTABLE = { share: 0.1, ms: 5000 } as const;
 
 /** Milliseconds of real time, added up over all threads. */
 export const timeSpentSchema = z.partialRecord(z.enum(ALL), z.number().nonnegative());
@@ -54,4 +58,11 @@ export function describeTimeSpent(spent: TimeSpent = {}): string | undefined {
   const listed = (uses: readonly Use[]) => uses.map((use) => `${USES[use]} ${percent([use])}`).join(', ');
   const others = ALL.filter((use) => !NEW_RUNS.includes(use));
   return `Time: ${formatDuration(usFromMs(Math.round(totalMs)))} of work: new runs ${percent(NEW_RUNS)} (${listed(NEW_RUNS)}), ${listed(others)}.`;
+}
+
+/** "Restarts of nodes took 41 % of the time (2.05 min)." Undefined if they hardly mattered. */
+export function describeRestarts(spent: TimeSpent = {}): string | undefined {
+  const [share, ms] = [shareOf(['restarts'], spent) ?? 0, Math.round(spent.restarts ?? 0)];
+  if (share < NOTABLE.share || ms < NOTABLE.ms) return undefined;
+  return `Restarts of nodes took ${Math.round(100 * share)} % of the time (${formatDuration(usFromMs(ms))}).`;
 }

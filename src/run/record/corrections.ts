@@ -294,7 +294,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: REVISION_18,
-    what: 'how a JVM starts',
+    what: 'how a JVM starts, if a node runs one',
     affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision18(options),
   },
   {

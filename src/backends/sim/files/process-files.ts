@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { orUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { NameStep } from '../../../core/ports/disk-loss.js';
 import type { FileStatus, Files, OpenFile, SyncScope } from '../../../core/ports/files.js';
@@ -112,9 +111,11 @@ export class ProcessFiles implements Files {
     return statusOf(inode);
   }
 
-  /** What the disk has at this path. It does not count as a use. */
+  /** What the disk has at this normalized path. It does not count as a use. */
   peek(path: string): Inode | undefined {
-    return orUndefined(() => this.context.disk.system.find(path));
+    const inside = (inode: Inode | undefined, name: string) =>
+      inode?.kind === 'folder' ? inode.current.get(name) : undefined;
+    return path.split('/').filter(Boolean).reduce(inside, this.context.disk.system.find('/'));
   }
 
   list(path: string): string[] {

@@ -1,10 +1,19 @@
-import { realpathSync } from 'node:fs';
-import { join, posix, relative } from 'node:path';
+import { randomUUID } from 'node:crypto';
+import { closeSync, existsSync, openSync, readdirSync, realpathSync, renameSync, rmSync, utimesSync } from 'node:fs';
+import { extname, join, posix, relative } from 'node:path';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
-import { makeFolder } from '../../../core/reading/files.js';
+import { makeFolder, statOf } from '../../../core/reading/files.js';
 
 /** Where a node sees {@link javaCache}, read-only, once it has started a JVM. */
 export const SEEN_CACHE = '/assay/java';
+
+/** Each build of a program leaves about 100 MB. An entry stays if it is among those last used, or was used recently. */
+const KEPT = { entries: 12, ms: 600_000 } as const;
+
+/** How long to wait for a file that another thread is writing. That thread may have been ended. */
+const PATIENCE_MS = 60_000;
+
+const LONG_AGO = new Date('2024-01-01');
 
 /** The folder for what Assay makes for JVMs. */
 export function javaCache(): string {
@@ -16,4 +25,58 @@ export function javaCache(): string {
 /** The path at which a node sees a file in {@link javaCache}. */
 export function seenInCache(path: string): string {
   return posix.join(SEEN_CACHE, relative(javaCache(), path));
+}
+
+/**
+ * The path of a file in {@link javaCache}, which is written first if it is missing.
+ *
+ * @param write gets a descriptor. It must write the same bytes whoever calls it.
+ * @param isAnew whether to write a file that exists
+ */
+export function cachedFile(name: string, write: (output: number) => void, isAnew = false): string {
+  const path = join(javaCache(), name);
+  while (!existsSync(path) && isBeingWritten(name)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  if (isAnew || !existsSync(path)) {
+    const draft = `${path}.${randomUUID()}.${process.pid}`;
+    const output = openSync(draft, 'w');
+    try {
+      deleteUnused();
+      write(output);
+      renameSync(draft, path);
+    } finally {
+      closeSync(output);
+      rmSync(draft, { force: true });
+    }
+  }
+  markUsed(path);
+  return path;
+}
+
+/** Keeps an entry of {@link javaCache} from being deleted. It renews the entry's ctime, which a node cannot see. */
+export function markUsed(entry: string): void {
+  utimesSync(entry, LONG_AGO, LONG_AGO);
+}
+
+/** All jobs of a hunt want the same file at once. */
+function isBeingWritten(name: string): boolean {
+  return entries().some(
+    (each) =>
+      each.name.startsWith(`${name}.`) &&
+      each.idleMs < PATIENCE_MS &&
+      existsSync(`/proc/${extname(each.name).slice(1)}`),
+  );
+}
+
+/** Call it before adding an entry. */
+export function deleteUnused(): void {
+  for (const { name, idleMs } of entries().slice(KEPT.entries))
+    if (idleMs > KEPT.ms) rmSync(join(javaCache(), name), { recursive: true, force: true });
+}
+
+/** The one that was used last comes first. */
+function entries(): { readonly name: string; readonly idleMs: number }[] {
+  const folder = javaCache();
+  return readdirSync(folder)
+    .map((name) => ({ name, idleMs: Date.now() - (statOf(join(folder, name))?.ctimeMs ?? 0) }))
+    .sort((left, right) => left.idleMs - right.idleMs);
 }

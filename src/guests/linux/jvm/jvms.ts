@@ -1,5 +1,5 @@
-import { host } from '../../archive/host.js';
-import { reportUse } from '../../archive/launches.js';
+import { messageOf } from '../../../core/kernel/errors.js';
+import { isFile } from '../../../core/reading/files.js';
 import type { Kernel } from '../../guest.js';
 import type { Build } from '../build.js';
 import type { Launch } from '../launch.js';
@@ -7,10 +7,15 @@ import type { Answer, Report } from '../wire/messages.js';
 import { bytesOfText, textOf } from '../wire/texts.js';
 import type { Wire } from '../wire/wire.js';
 import { SEEN_CACHE, seenInCache } from './cache.js';
+import { archiveOptions } from './class-archive.js';
 import { codeFilesOf } from './code-files.js';
 import { type Execution, type JavaCommand, javaCommandOf } from './command.js';
+import { leanOptions } from './lean-options.js';
 import { NodeView } from './node-view.js';
 import { type Probes, probesOf } from './probes.js';
+
+/** An older JVM may not know the options that save time. */
+const OLDEST_VERSION = 17;
 
 /** Prepares each JVM that one node's process or its children start. */
 export class Jvms {
@@ -32,7 +37,11 @@ export class Jvms {
     if (!command || command.options.some((option) => option.includes(`${SEEN_CACHE}/`))) return {};
     // All processes of a node see the same files, so the copies stay while a JVM may use them.
     if (report.isAlone) this.cover(this.probesFor(command));
-    const options = [...(this.probes?.options ?? []), ...(this.probes?.runOptions ?? [])];
+    const options = [
+      ...(this.probes?.options ?? []),
+      ...(this.probes?.runOptions ?? []),
+      ...this.savingOptions(command),
+    ];
     return { bytes: bytesOfText(options.map((option) => `${option}\0`).join('')) };
   }
 
@@ -42,13 +51,24 @@ export class Jvms {
     if (packages?.length === 0) return undefined;
     const { files, limits } = codeFilesOf(command, this.view);
     for (const limit of limits) sight?.run.limits.add(limit);
-    // A packed run needs even the files that the JVM never opens, to get the same probes.
-    for (const { path } of files) {
-      if (host.observer)
-        reportUse(host.observer, this.launch, { named: path, real: path, isOwn: false, isRead: true, isListed: false });
-    }
+    for (const { path } of files) this.view.keepInPack(path);
     const mainClass = command.mainClass?.replace(/.*\//, '');
     return files.length > 0 ? probesOf(files, { mainClass, packages }, this.build.probes) : undefined;
+  }
+
+  private savingOptions(command: JavaCommand): string[] {
+    const { build, launch, view } = this;
+    const isHotSpot =
+      isFile(view.onMachine(`${command.home}/lib/server/libjvm.so`)) &&
+      !/openj9/i.test(view.textOf(`${command.home}/release`));
+    if (!isHotSpot || command.version < OLDEST_VERSION) return [];
+    const lean = leanOptions(command.options);
+    try {
+      return [...lean, ...archiveOptions(command, this.probes, { build, launch, view })];
+    } catch (error) {
+      this.kernel.doubtReplay(`started without an archive of its classes (${messageOf(error)})`);
+      return lean;
+    }
   }
 
   private cover(probes: Probes | undefined): void {

@@ -1,6 +1,9 @@
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { ProcessFiles } from '../../../backends/sim/files/process-files.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
+import { isFile } from '../../../core/reading/files.js';
+import { host } from '../../archive/host.js';
+import { reportUse } from '../../archive/launches.js';
 import { followLinks } from '../follow-links.js';
 import { type Launch, pathOnMachine } from '../launch.js';
 
@@ -27,14 +30,23 @@ export class NodeView {
 
   /** Empty if there is no such file. */
   textOf(path: string): string {
+    this.keepInPack(path);
     return this.textOnDisk(this.realPath(path)) ?? orUndefined(() => readFileSync(this.onMachine(path), 'utf8')) ?? '';
   }
 
-  /** In the order in which the node lists them. */
+  /** In the order in which the node lists them: see supervisor/files/listing.c. */
   namesIn(folder: string): string[] {
     const own = this.disk.peek(this.realPath(folder));
     const others = orUndefined(() => readdirSync(this.onMachine(folder))) ?? [];
-    return [...new Set([...(own?.kind === 'folder' ? own.current.keys() : []), ...others])].sort();
+    const names = [...new Set([...(own?.kind === 'folder' ? own.current.keys() : []), ...others])].sort();
+    return own ? names.reverse() : names;
+  }
+
+  /** A packed run must prepare its JVMs alike, and so needs even files that no JVM opens. */
+  keepInPack(named: string): void {
+    if (!host.observer || !isFile(this.onMachine(named))) return;
+    const used = { named, real: this.realPath(named), isOwn: this.isOnDisk(named), isRead: true, isListed: false };
+    reportUse(host.observer, this.launch, used);
   }
 
   private textOnDisk(path: string): string | undefined {

@@ -12,7 +12,7 @@ import { probeJar } from '../places/java/insert-probes.js';
 import type { JavaChoice } from '../places/java/own-classes.js';
 import { PROBE_FILES } from '../places/java/probe-places.js';
 import { rewrite } from '../places/java/rewrite.js';
-import { javaCache, seenInCache } from './cache.js';
+import { deleteUnused, javaCache, markUsed, seenInCache } from './cache.js';
 
 /** An archive of classes is valid only for jars with the same time. */
 const MODIFIED = new Date('2020-01-01');
@@ -58,6 +58,7 @@ export function probesOf(files: readonly FoundFile[], choice: JavaChoice, librar
   );
   const folder = folderOf(key);
   if (!existsSync(folder)) make();
+  markUsed(folder);
   const seen = seenInCache(folder);
   return {
     key,
@@ -82,6 +83,7 @@ function store(files: readonly FoundFile[], choice: JavaChoice, library: string)
   const hash = createHash('sha256').update(`${process.arch} ${hashOfFile(PROBES_SOURCE)} ${paths} ${modules}`);
   for (const [, content] of contents) hash.update(content);
   const key = hash.digest('hex').slice(0, 16);
+  deleteUnused();
   const draft = mkdtempSync(`${folderOf(key)}.`);
   try {
     copyFileSync(library, join(draft, PROBE_FILES.library));

@@ -37,6 +37,7 @@ static void start(const StartOrder *order) {
   has_sites = order->has_sites;
   is_thrifty = order->is_thrifty;
   skips_idle_wakeups = order->skips_idle_wakeups;
+  only_computes = order->only_computes;
   pins_host = order->pins_host;
   reports_uses = order->reports_uses;
   skip_to_pid((pid_t)order->first_pid);

@@ -80,6 +80,8 @@ export const ORDERS = {
     callUs: 'number',
     /** Whether the machine has no first program, and so never ends. */
     isIdle: 'flag',
+    /** Whether the program is known to compute without spinning, so that its loops need no look. */
+    onlyComputes: 'flag',
     hostName: 'text',
     program: 'text',
   },

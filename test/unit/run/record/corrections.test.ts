@@ -6,6 +6,7 @@ import {
   correctedSince,
   keepsOlderLinux,
   keepsOldPace,
+  predatesRevision18,
   REVISION,
   revisionOfSchedule,
 } from '../../../../src/run/record/corrections.js';
@@ -30,7 +31,8 @@ it.each([
   [2, stored('membership:after=calm'), 'which node a scripted scenario removes'],
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
   [9, stored('kill', { ...OF_LINUX, options: scheduled(10) }), 'an idle Go program'],
-  [15, stored('kill', OF_LINUX), 'mapped and preallocated files'],
+  [15, stored('kill', { ...OF_LINUX, options: scheduled(16) }), 'mapped and preallocated files'],
+  [17, stored('kill', OF_LINUX), 'a JVM'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
@@ -60,4 +62,11 @@ it.each([
   [REVISION, false],
 ])('a schedule of revision %i passes its Linux on', (revision, isOld) => {
   expect(keepsOlderLinux(scheduled(revisionOfSchedule(scheduled(revision))))).toBe(isOld);
+});
+
+it.each([
+  [17, true],
+  [REVISION, false],
+])('a schedule of revision %i passes on how its JVMs start', (revision, isOld) => {
+  expect(predatesRevision18(scheduled(revisionOfSchedule(scheduled(revision))))).toBe(isOld);
 });

@@ -8,7 +8,7 @@ const MAGIC = 0xcafebabe;
 
 export const ACCESS = { public: 1, private: 2, static: 8, synchronized: 0x20, native: 0x100, synthetic: 0x1000 };
 
-const TAG = { text: 1, long: 5, double: 6, class: 7, method: 10, nameAndType: 12 } as const;
+const TAG = { text: 1, long: 5, double: 6, class: 7, string: 8, method: 10, nameAndType: 12, dynamicCall: 18 } as const;
 
 /** The bytes after each tag of a constant. A text has its own length. */
 const CONSTANT_BYTES: readonly number[] = [0, 0, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2];
@@ -110,7 +110,25 @@ export class ConstantPool {
   }
 
   classNames(): string[] {
-    return this.constants.flatMap((each, index) => (each.charCodeAt(0) === TAG.class ? this.className(index) : []));
+    return this.indexesOf(TAG.class).map((index) => this.className(index));
+  }
+
+  strings(): string[] {
+    return this.indexesOf(TAG.string).map((index) => this.text(this.link(index, 0)));
+  }
+
+  /** What each `invokedynamic` calls, with its place in the attribute `BootstrapMethods`. */
+  dynamicCalls(): (Pick<Member, 'name' | 'descriptor'> & { readonly bootstrap: number })[] {
+    return this.indexesOf(TAG.dynamicCall).map((index) => ({ ...this.method(index), bootstrap: this.link(index, 0) }));
+  }
+
+  handle(index: number): MethodReference & { readonly kind: number } {
+    const bytes = Buffer.from(this.constants[index] ?? '', 'latin1');
+    return { ...this.method(bytes.readUInt16BE(2)), kind: bytes.readUInt8(1) };
+  }
+
+  methodType(index: number): string {
+    return this.text(this.link(index, 0));
   }
 
   method(index: number): MethodReference {
@@ -148,6 +166,13 @@ export class ConstantPool {
 
   toBytes(): Buffer {
     return Buffer.concat([shorts(this.constants.length), Buffer.from(this.constants.join(''), 'latin1')]);
+  }
+
+  private indexesOf(tag: number): number[] {
+    const found: number[] = [];
+    for (let index = 1; index < this.constants.length; index++)
+      if (this.constants[index]?.charCodeAt(0) === tag) found.push(index);
+    return found;
   }
 
   /** The index of the first or second constant that this one refers to. */

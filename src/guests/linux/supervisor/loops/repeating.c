@@ -5,13 +5,22 @@
 // A probe may pass its breakpoint once for each so much CPU time. So it slows a computation by about a tenth.
 #define CPU_NANOS_PER_PASS (200 * MICROSECOND)
 #define FEWEST_PASSES 16
+#define STACK_BYTES 2048
 
-// Runs until the registers are the same again.
+static uint64_t hash_of_stack(const Walk *walk) {
+  char top[STACK_BYTES] = {0};
+  peek(walk->thread, stack_pointer(&walk->registers), top, sizeof top);
+  return hash_bytes(0, top, sizeof top);
+}
+
+// Runs until the registers are the same again. False also if the top of the stack has changed: an interpreter counts
+// there, and it costs far less to compare than all memory.
 static bool come_back(Walk *walk) {
   Registers first = walk->registers;
+  uint64_t stack = hash_of_stack(walk);
   for (long passes = FEWEST_PASSES + least(silent_cpu(), SECOND / 10) / CPU_NANOS_PER_PASS;
        passes > 0 && run_to_probe(walk); passes--) {
-    if (are_equal(&walk->registers, &first)) return true;
+    if (are_equal(&walk->registers, &first)) return hash_of_stack(walk) == stack;
   }
   return false;
 }

@@ -52,10 +52,17 @@ static void replace_first_thread(Thread *thread) {
   thread->id = thread->process->id;
 }
 
+// Waiting for any thread makes the kernel look at each. But the end of a first thread, and an exec, are reported only
+// after the ends of the other threads.
+static pid_t awaited_for(const Thread *thread) {
+  bool may_execute = thread->call.number == SYS_execve || thread->call.number == SYS_execveat;
+  return thread->id == thread->process->id || may_execute ? -1 : thread->id;
+}
+
 static int await_report(Thread *thread) {
-  while (thread->state != GONE) {
+  for (pid_t awaited = awaited_for(thread); thread->state != GONE; awaited = -1) {
     int status = 0;
-    pid_t id = waitpid(-1, &status, __WALL);
+    pid_t id = waitpid(awaited, &status, __WALL);
     if (id < 0 && errno != EINTR) fail("waiting for thread %d", thread->id);
     watch(id < 0 ? thread : NULL);
     if (id < 0) continue;

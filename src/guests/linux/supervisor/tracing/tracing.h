@@ -449,5 +449,7 @@ void end_probe(const Thread *thread);
 void probe_soon(void);
 // While it is set, the watchdog interrupts no thread.
 extern bool is_stepping;
+// See `start` in ../../wire/messages.ts.
+extern bool only_computes;
 // From now on, the watchdog looks more often.
 void quicken_watchdog(void);

@@ -11,10 +11,11 @@
 // A busy machine can delay any thread, so only CPU time proves a loop, and only sleep proves a wait.
 #define FIRST_PROBE_NANOS (10 * MILLISECOND)
 #define LONGEST_PROBE_PAUSE_NANOS (100 * MILLISECOND)
+#define LONGEST_COMPUTATION_NANOS (120 * SECOND)
 #define LONGEST_SLEEP_MICROS 2000000
 #define TICKS_BETWEEN_WEIGHINGS 5
 
-bool is_stepping;
+bool is_stepping, only_computes;
 
 static Nanos probe_began;
 static long tick_micros = TICK_MICROS;
@@ -116,7 +117,7 @@ static void look_at(Thread *thread) {
   if (!silence.has_begun) {
     silence.has_begun = true;
     silence.first_cpu = cpu;
-    silence.next_probe = thread->spin.is_timed ? 0 : FIRST_PROBE_NANOS;
+    silence.next_probe = thread->spin.is_timed ? 0 : only_computes ? LONGEST_COMPUTATION_NANOS : FIRST_PROBE_NANOS;
     silence.sleeping_micros = 0;
   }
   silence.used = cpu - silence.first_cpu;

@@ -1,0 +1,85 @@
+import { ftruncateSync } from 'node:fs';
+import { hashOfFile, hashOfValue } from '../../../backends/build/file-hashes.js';
+import { announceBuild } from '../../../core/modules/builds.js';
+import { statOf } from '../../../core/reading/files.js';
+import { host } from '../../archive/host.js';
+import type { Build } from '../build.js';
+import type { Launch } from '../launch.js';
+import { cachedFile, seenInCache } from './cache.js';
+import { classListOf } from './class-list.js';
+import type { JavaCommand } from './command.js';
+import { dumpClasses } from './dump.js';
+import { withManifests } from './manifests.js';
+import type { NodeView } from './node-view.js';
+import type { Probes } from './probes.js';
+
+/** Raise it with any change to the list of classes or to the options of the dump. */
+const FORMAT = 1;
+
+/** The user has chosen an archive or none, or the JVM would reject ours, and then run even without its own. */
+const RULES_OUT = [
+  /^-(Xshare|XX:[+-]?(SharedArchiveFile|ArchiveClassesAtExit|AOT|DumpLoadedClassList))/,
+  /^-XX:[+-]?(UseZGC|UseCompactObjectHeaders|ObjectAlignmentInBytes)|^-XX:-(UseCompressed|CompactStrings)/,
+  /^-(Xbootclasspath|Djava\.system\.class\.loader|p=|-(module-path|upgrade-module-path|patch-module|limit-modules))/,
+];
+
+/** The archives that this thread has made while a run was packed, so that the pack has all that it takes to make them. */
+const observed = new Set<string>();
+
+interface Node {
+  readonly build: Build;
+  readonly launch: Launch;
+  readonly view: NodeView;
+}
+
+/**
+ * The options that give a JVM an archive of its classes, parsed and verified. The archive is made first if the cache
+ * lacks it. Empty if the JVM cannot use one.
+ *
+ * @throws Error if this machine has failed to make it
+ */
+export function archiveOptions(
+  command: JavaCommand,
+  probes: Probes | undefined,
+  { build, launch, view }: Node,
+): string[] {
+  const { home, version, options, mainClass } = command;
+  if (options.some((option) => RULES_OUT.some((rule) => rule.test(option)))) return [];
+  const classPath = leadingJars(command.classPath, view);
+  if (classPath.length === 0 || view.isOnDisk(`${home}/bin/java`)) return [];
+  const copies = probes?.copies ?? {};
+  const paths = withManifests(classPath, view);
+  const jars = paths.map((path) => copies[path] ?? view.onMachine(path)).filter((file) => statOf(file)?.isFile());
+  const runtime = view.onMachine(`${home}/lib`);
+  // The JVM rejects an archive if the time of a jar has changed.
+  const stamps = jars.map((file) => [hashOfFile(file), Math.floor((statOf(file)?.mtimeMs ?? 0) / 1000)]);
+  const jvm = [home, hashOfFile(`${runtime}/server/libjvm.so`), statOf(`${runtime}/modules`)?.size];
+  const key = hashOfValue([FORMAT, jvm, classPath, paths, stamps, mainClass, probes?.key]).slice(0, 16);
+
+  // An empty file remembers that there is no archive.
+  const write = (output: number): void => {
+    const classList = classListOf({ jars, mainClass, runtime });
+    if (!classList) return;
+    const java = [`${home}/bin/java`, ...(probes?.options ?? []), '-cp', classPath.join(':')] as const;
+    const { end } = announceBuild('archiving the classes of the Java program, so that it starts faster');
+    try {
+      if (!dumpClasses({ build, launch, command: java, copies, classList }, output)) ftruncateSync(output);
+    } finally {
+      end();
+    }
+  };
+  const isPacking = host.observer?.onAnswer !== undefined;
+  for (const path of [...paths, `${home}/lib/classlist`]) view.keepInPack(path);
+  const file = cachedFile(`classes-${key}.jsa`, write, isPacking && !observed.has(key));
+  if (isPacking) observed.add(key);
+  if (statOf(file)?.size === 0) return [];
+  // The JVM would remark on stdout that an option such as `--add-opens` keeps it from using a part of the archive.
+  return [`-XX:SharedArchiveFile=${seenInCache(file)}`, version < 25 ? '-Xlog:cds=off' : '-Xlog:cds=off,aot=off'];
+}
+
+/** HotSpot archives only the jars that come before the first folder. A jar on the node's disk may change at any time. */
+function leadingJars(classPath: readonly string[], view: NodeView): string[] {
+  const present = classPath.filter((path) => view.isOnDisk(path) || statOf(view.onMachine(path)));
+  const end = present.findIndex((path) => view.isOnDisk(path) || !statOf(view.onMachine(path))?.isFile());
+  return present.slice(0, end < 0 ? undefined : end).map((path) => view.realPath(path));
+}
