@@ -1,0 +1,17 @@
+import type { BugDescription } from '../bug.js';
+import { wasLogged } from '../violations.js';
+import { isWrongData } from './symptoms.js';
+
+/**
+ * ZOOKEEPER-4712: a follower leaves its leader without waiting for the thread that writes its log. That thread appends an
+ * old transaction after newer ones. The next start applies them in that order, so an old value returns.
+ */
+export default {
+  system: 'zookeeper',
+  bad: '3.9.1',
+  fixed: '3.9.6',
+  firstFixed: '3.9.3',
+  source: 'https://github.com/apache/zookeeper/commit/4d3723581',
+  isShownBy: (violation) =>
+    isWrongData(violation) && wasLogged(violation, /Current zxid (\d+) is <= .*\(highestZxid\) > \1\(next log\)/s),
+} satisfies BugDescription;
