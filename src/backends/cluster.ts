@@ -93,6 +93,8 @@ export interface SimulatorSettings {
   readonly awaitedFunctions: readonly string[];
   /** Whether threads may be held at functions. */
   readonly holdsThreads: boolean;
+  /** See the run's option `processors`. */
+  readonly processors: number | undefined;
   /** The harm that the files of guests are spared. */
   readonly avoided: AvoidedPlaces;
   /**
@@ -184,6 +186,7 @@ const DEFAULTS: Settings = {
   seesFunctions: false,
   awaitedFunctions: [],
   holdsThreads: false,
+  processors: undefined,
   avoided: new AvoidedPlaces(),
   onBusy: () => {},
   onlooker: undefined,

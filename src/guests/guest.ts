@@ -143,6 +143,8 @@ export interface Equipment {
   readonly isIdle?: boolean | undefined;
   /** The time that a system call takes. Default: 1. */
   readonly callUs?: Micros | undefined;
+  /** Default: 1. */
+  readonly processors?: number | undefined;
   /** Folders of this machine that a program without an image must see, even below /tmp. */
   readonly neededFolders?: readonly string[] | undefined;
   /** Assay's own files for a Linux program, by the path at which it sees them. */

@@ -15,6 +15,8 @@ export interface CodeFunction extends Omit<SeenFunction, 'firstUs' | 'firstNode'
   readonly mayHide: boolean;
   /** Whether it has sites only because a fault names it. It is neither counted nor drawn. */
   readonly isExtra?: boolean;
+  /** Whether it is the program's own code, and not a library's. */
+  readonly isOwn?: boolean;
 }
 
 interface Wait {

@@ -127,6 +127,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands, avoi
     pinsHost: options.pinsHost === true,
     hasLinuxTcp: options.linuxTcp === true,
     holdsThreads: options.holdsThreads === true,
+    processors: options.processors,
     avoided,
     seesFunctions: awaitsFunctions(plan) || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],

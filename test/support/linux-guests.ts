@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { GuestProgram } from '../../src/guests/guest.js';
+import type { Equipment, GuestProgram } from '../../src/guests/guest.js';
 import type { GuestNode } from '../../src/guests/hosting/guest-node.js';
 import { compileTo } from './compile.js';
 import { ScriptedGuests } from './scripted-guests.js';
@@ -34,8 +34,9 @@ export async function withGuests<T>(seed: number, main: (guests: ScriptedGuests)
 }
 
 /** Runs a program for a virtual minute, and returns its log, its system calls and how it ended. */
-export function outcomeOf(program: GuestProgram, seed: number) {
+export function outcomeOf(program: GuestProgram, seed: number, equipment: Equipment = {}) {
   return withGuests(seed, async (guests) => {
+    guests.equipment = equipment;
     await guests.start(guests.n1, program, 60_000);
     return {
       log: takeLog(guests.n1),

@@ -7,7 +7,7 @@ import { World } from '../../src/backends/sim/world.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
-import type { GuestProgram, Machine } from '../../src/guests/guest.js';
+import type { Equipment, GuestProgram, Machine } from '../../src/guests/guest.js';
 import { GuestNode } from '../../src/guests/hosting/guest-node.js';
 import { Sight } from '../../src/guests/sight.js';
 import raft from '../../src/systems/raft.js';
@@ -27,6 +27,8 @@ export class ScriptedGuests {
   readonly sight: Sight | undefined;
   readonly crashes: CrashEvent[] = [];
   onDiskStep: (step: string) => void = () => {};
+  /** Of the programs that start from now on. */
+  equipment: Equipment = {};
   private script: Script | GuestProgram = () => undefined;
 
   /**
@@ -54,7 +56,7 @@ export class ScriptedGuests {
     };
     const launch = () => {
       const { script } = this;
-      if (typeof script !== 'function') return { program: script, args: ['guest'], env: {}, files: {} };
+      if (typeof script !== 'function') return { ...this.equipment, program: script, args: ['guest'], env: {}, files: {} };
       const start = (machine: Machine) => {
         let turns: ReturnType<Script> | 'new' = 'new';
         const turn = () => {

@@ -28,6 +28,9 @@ interface Wanted {
 /** The cheapest cluster in which a majority can disagree with the rest. */
 const USUAL_NODES = 3;
 
+/** Undefined leaves the default: one, or two in a run that holds threads. More threads cost more system calls. */
+const PROCESSORS = [undefined, undefined, undefined, undefined, 2, 4] as const;
+
 /** Draws the runs of a campaign. The same seed gives the same run whatever was drawn before, until the target is measured. */
 export class RunDrawer {
   readonly kind: ClusterKind;
@@ -139,7 +142,8 @@ export class RunDrawer {
     const hasTinyLimits = target.isVariable && !hasDefaults && wantsTiny;
     const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits };
     const run = freshRun(target, MANNERS[this.kind].outline?.(outline, target, random) ?? outline, random);
-    return { run, families: names, hasTinyLimits };
+    const processors = cluster.possible.hasProcessors && !hasDefaults && random.fork('processors').pick(PROCESSORS);
+    return { run: { ...run, ...(processors && { processors }) }, families: names, hasTinyLimits };
   }
 
   /** Like {@link draw}, and names the families that it took. @throws AssayError if no run is possible */

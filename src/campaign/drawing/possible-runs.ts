@@ -38,6 +38,8 @@ export class PossibleRuns {
     readonly kinds: readonly FaultKind[],
     /** Runs without faults, to which a nemesis is added to ask about it. */
     private readonly bases: readonly RunOptions[],
+    /** Whether a run may choose how many processors the nodes see. */
+    readonly hasProcessors: boolean,
   ) {}
 
   static async of(target: Target): Promise<PossibleRuns> {
@@ -59,7 +61,8 @@ export class PossibleRuns {
       const base = { ...target.plain(0), nemeses: [], systemOptions: { ...drawn, ...quarry.systemOptions } };
       if (await planned(base)) bases.push(base);
     }
-    return new PossibleRuns(target, kinds, bases);
+    const onSeveral = await planned({ ...target.plain(0), nemeses: [], processors: 2 });
+    return new PossibleRuns(target, kinds, bases, onSeveral !== undefined);
   }
 
   /** Whether some run can have this nemesis with these options. */

@@ -4,7 +4,7 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import { isPlace, PLACE_FORMS } from '../../core/ports/places.js';
 import { ResultsStore } from '../../results/store/results.js';
-import { HEALS, type RunOptions } from '../../results/store/run-record.js';
+import { HEALS, MOST_PROCESSORS, type RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
@@ -32,6 +32,7 @@ import type { Session } from '../session.js';
 interface RunFlags extends LoadFlags {
   readonly backend: string;
   readonly nodes?: number;
+  readonly processors?: number;
   readonly workload: string;
   readonly nemesis: string;
   readonly timeLimit: number;
@@ -63,6 +64,12 @@ export function addRun(program: Command, session: Session): void {
       ),
     )
     .addOption(nodesFlag())
+    .addOption(
+      integerFlag('processors', 'CPUs that a Linux program sees in the simulator (default: 1, or 2 with stall:at)', {
+        min: 1,
+        max: MOST_PROCESSORS,
+      }),
+    )
     .addOption(startTimeoutFlag('30s'))
     .optionsGroup('Clients:')
     .option(
@@ -99,7 +106,10 @@ export function addRun(program: Command, session: Session): void {
         max: 99,
       }),
     )
-    .option('--holds-threads', 'give Go programs two simulated CPUs; runs with thread pauses do this automatically')
+    .option(
+      '--holds-threads',
+      'without --processors, give Go programs GOMAXPROCS=2, as older runs with thread pauses did',
+    )
     .option(
       '--tried-files <counts>',
       'crashes of earlier runs at each file operation, for at=any-file; a hunt sets this',
@@ -155,6 +165,7 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     ...(flags.audit && { audits: true }),
     ...(flags.restartCrashed && { restartsCrashed: true }),
     ...(flags.mostFaulty !== undefined && { mostFaulty: flags.mostFaulty }),
+    ...(flags.processors && { processors: flags.processors }),
     ...(flags.holdsThreads && { holdsThreads: true }),
     ...(flags.triedFiles && { triedFiles: Object.fromEntries(flags.triedFiles.split(',').map(triedFile)) }),
     ...(flags.avoid && { avoids: flags.avoid }),

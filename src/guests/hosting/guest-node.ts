@@ -190,13 +190,14 @@ export class GuestNode extends SimNode {
     this.outputs = outputs;
     this.outlets = new Outlets(this.cluster, this, this.wallUs());
     this.process = new GuestProcess({
+      processors: options.processors,
       ...launch,
       mount,
       pauseUs,
       ...(this.restarts.exitCodeOfJob !== undefined && { isIdle: true }),
       tools: sdkToolsOf(id, launch.program, options),
       env: {
-        ...(options.holdsThreads && SECOND_PROCESSOR),
+        ...(options.holdsThreads && options.processors === undefined && SECOND_PROCESSOR),
         ...launch.env,
         ...stepsVariable(options.system),
         ...stopFaultsVariable(options),

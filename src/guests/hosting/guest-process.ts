@@ -156,6 +156,7 @@ export class GuestProcess implements Machine {
       isIdle: context.isIdle,
       tools: context.tools,
       callUs: context.callUs,
+      processors: context.processors,
       neededFolders: context.neededFolders,
       freeLogs,
       writeOutput: (to, bytes) => this.output(bytes, (copy) => context.onOutput(to, copy), freeLogs.includes(to)),

@@ -21,5 +21,5 @@ export interface GuestWorld {
 /** Hides a companion or a twin from all that watches the nodes for steps, and for moments at which to strike. */
 export function apart(cluster: GuestWorld, own: Partial<ResolvedClusterOptions>): GuestWorld {
   const { onLogLine, onDiskStep, onDiskLoss, onStderr, ...options } = cluster.options;
-  return { ...cluster, options: { ...options, ...own, holdsThreads: false }, steps: undefined, sight: undefined };
+  return { ...cluster, options: { ...options, ...own, processors: 1 }, steps: undefined, sight: undefined };
 }

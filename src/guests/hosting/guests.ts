@@ -66,6 +66,7 @@ export class Guests implements Population {
       (link, bytes) => options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
       this.stalls,
       ties?.addresses,
+      (options.processors ?? 1) > 1,
     );
     tcp.onAnswer = options.onAnswer;
     this.resets = tcp.resets;

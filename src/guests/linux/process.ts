@@ -171,7 +171,7 @@ export class NativeProcess implements Guest {
   private start(): void {
     const { launch, machine } = this;
     const { wire } = this.supervisor;
-    const { boot, streams, showCall, isThrifty, freeLogs, isIdle = false, callUs = 1 } = this.kernel;
+    const { boot, streams, showCall, isThrifty, freeLogs, isIdle = false, callUs = 1, processors = 1 } = this.kernel;
     const { name, random } = machine;
     this.mirror.restore();
     const fixed = fixedFiles({
@@ -179,6 +179,7 @@ export class NativeProcess implements Guest {
       address: streams.host.address,
       addresses: streams.tcp.addresses,
       bootId: boot.id,
+      processors,
     });
     for (const [path, content] of Object.entries({ ...fixed, ...launch.texts }))
       wire.send('putText', { path, content });
@@ -203,6 +204,7 @@ export class NativeProcess implements Guest {
       isOlderDisk: this.kernel.files.isDiskOlder,
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       callUs,
+      processors,
       isIdle,
       hostName: name,
     });

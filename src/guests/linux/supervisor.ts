@@ -77,7 +77,7 @@ export class Supervisor {
   ): Report<'exited' | 'killed' | 'unsupported'> {
     const { wire } = this;
     try {
-      wire.send('start', { firstPid: 2, hostName: 'alone', ...start });
+      wire.send('start', { firstPid: 2, processors: 1, hostName: 'alone', ...start });
       wire.send('turn');
       for (;;) {
         const report = this.receive();

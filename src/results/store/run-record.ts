@@ -9,6 +9,9 @@ import { scheduleSchema } from './schedule.js';
 import { configurationSchema } from './setup.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
+/** With more, programs only start more threads, which still run one at a time. */
+export const MOST_PROCESSORS = 16;
+
 /**
  * `results/<id>/run.json`: everything about a run except its events. It is written at the start, with the verdict
  * `unknown` and `finished: false`, and again at the end, so that a killed harness leaves a readable run.
@@ -249,7 +252,12 @@ export const runOptionsSchema = z.object({
    */
   lean: z.boolean().optional(),
   /**
-   * Whether a Go program gets a second processor, so that it goes on while a thread is held at a function. A run with
+   * How many processors the Linux programs of simulated nodes see. Their threads still run one at a time. Default: 2 if a
+   * nemesis holds threads at functions, and otherwise 1.
+   */
+  processors: z.int().min(1).max(MOST_PROCESSORS).optional(),
+  /**
+   * Whether threads may be held at functions. Without `processors`, a Go program then gets `GOMAXPROCS=2`. A run with
    * such holds sets it. Its schedules keep it, and so does its record if it left out the episodes with the holds.
    */
   holdsThreads: z.boolean().optional(),

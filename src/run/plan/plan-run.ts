@@ -37,6 +37,7 @@ import {
   type PlannedNemesis,
   planNemesis,
 } from './plan-nemesis.js';
+import { planProcessors } from './plan-processors.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
 import { validateRunOptions } from './validate-run-options.js';
@@ -129,6 +130,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
       ...(runsCommands({ system, workload }) && { assertions: true }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
       ...(nemeses.some(isOfAudit) && { audits: true }),
+      ...planProcessors(options, nemeses, tried),
       ...(holdsThreads(options, nemeses) && { holdsThreads: true }),
       ...(usersPlugins.length > 0 && { usersPlugins }),
     },

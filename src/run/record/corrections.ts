@@ -303,6 +303,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options }) =>
       options.nemeses.some((each) => each.options.until === 'served' && 'episode' in each.options),
   },
+  {
+    revision: REVISION_18,
+    what: 'where threads are paused, the requests before a pause, and the number of processors in such a run',
+    affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -28,6 +28,7 @@ export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOpt
   return {
     ...options,
     systemOptions: { ...planned.systemOptions, ...options.systemOptions },
+    ...(planned.processors && { processors: planned.processors }),
     ...switched(
       FRESH_DEFAULTS.filter((name) => planned[name]),
       true,

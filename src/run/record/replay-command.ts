@@ -19,6 +19,7 @@ export function replayCommand(options: RunOptions, system?: Pick<System, 'option
     ...(options.audits ? [['audit'] satisfies Flag] : []),
     ...(options.restartsCrashed ? [['restart-crashed'] satisfies Flag] : []),
     ...(options.mostFaulty === undefined ? [] : [['most-faulty', String(options.mostFaulty)] satisfies Flag]),
+    ...(options.processors ? [['processors', String(options.processors)] satisfies Flag] : []),
     ...(options.holdsThreads ? [['holds-threads'] satisfies Flag] : []),
     ...(tried.length > 0 ? [['tried-files', tried.join()] satisfies Flag] : []),
     ...(options.avoids ?? []).map((place): Flag => ['avoid', place]),

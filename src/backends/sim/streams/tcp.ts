@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Link } from '../../../core/ports/faults.js';
@@ -53,6 +54,7 @@ export class Tcp {
   readonly twins: TwinRoutes;
   private readonly hosts = new Map<string, Host>();
   private readonly companions: MachineId[] = [];
+  private readonly clientDelaysUs = new Map<Host, Micros>();
   private portsOfPrograms = 0;
   /** Called when a node writes to a companion. */
   onAnswer: ((node: NodeId) => void) | undefined;
@@ -66,6 +68,8 @@ export class Tcp {
     /** Undefined for a run without the option `linuxTcp`. */
     private readonly stalls: Stalls | undefined,
     private readonly fixedAddresses?: ReadonlyMap<string, string>,
+    /** Whether the clients' connections to a node share one delay, so that requests that leave together arrive together. */
+    private readonly sharesClientDelays = false,
   ) {
     this.resets = new Resets(world);
     this.twins = new TwinRoutes(nodes);
@@ -126,12 +130,17 @@ export class Tcp {
     const near = { host: address === LOOPBACK ? LOOPBACK : from.address, port: from.freePort() };
     const far = { host: address, port: target.port };
     const [least, most] = DELAY_US[from === to ? 'loopback' : 'clients'];
-    return this.join(from, { to, near, far }, owner, this.random.int(least, most));
+    return this.join(from, { to, near, far }, owner, this.delayOf(from, to, this.random.int(least, most)));
   }
 
   /** Within one machine, packets arrive before the call that sends them returns, as on Linux. */
   open(from: Host, route: Route, owner: Socket['owner']): Socket {
-    return this.join(from, route, owner, from === route.to ? 0 : this.random.int(...DELAY_US.clients));
+    return this.join(
+      from,
+      route,
+      owner,
+      from === route.to ? 0 : this.delayOf(from, route.to, this.random.int(...DELAY_US.clients)),
+    );
   }
 
   /**
@@ -155,6 +164,11 @@ export class Tcp {
       { kind: 'datagram', ports: { from: datagram.from.port, to: datagram.to.port }, bytes },
     );
     this.carry(link, delayUs, tapped(arrive, to, onArrival), bytes);
+  }
+
+  private delayOf(from: Host, to: Host, drawnUs: Micros): Micros {
+    const isShared = this.sharesClientDelays && from.name === CLIENTS;
+    return isShared ? getOrAdd(this.clientDelaysUs, to, () => drawnUs) : drawnUs;
   }
 
   private name(host: Host, names: readonly string[]): void {

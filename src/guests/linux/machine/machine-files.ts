@@ -26,6 +26,7 @@ export interface MachineFacts {
   /** Of the cluster's hosts, by name. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly bootId: readonly number[];
+  readonly processors: number;
 }
 
 export const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
@@ -47,23 +48,47 @@ function settings(folder: string, values: Readonly<Record<string, string | numbe
 
 const zeros = (names: string) => Object.fromEntries(names.split(' ').map((name) => [name, 0]));
 
-/** With the features that every such processor has. */
-const PROCESSOR = {
-  x64: [
+/** All processors, in the two ways in which Linux writes a set of them: `0-3` and `f`. */
+export const processorList = (processors: number): string => (processors > 1 ? `0-${processors - 1}` : '0');
+export const processorMask = (processors: number): string => (2 ** processors - 1).toString(16);
+
+/** A processor's lines in cpuinfo, with the features that every such processor has. */
+function processorLines(id: number, processors: number): string[] {
+  const x64 = [
     ...['model name\t: Simulated processor', 'cpu MHz\t\t: 2000.000', 'cache size\t: 512 KB', 'physical id\t: 0'],
-    ...['siblings\t: 1', 'core id\t\t: 0', 'cpu cores\t: 1', 'flags\t\t: fpu cmov mmx sse sse2'],
-  ],
-  arm64: [
+    ...[`siblings\t: ${processors}`, `core id\t\t: ${id}`, `cpu cores\t: ${processors}`],
+    'flags\t\t: fpu cmov mmx sse sse2',
+  ];
+  const arm64 = [
     ...['BogoMIPS\t: 2000.00', 'Features\t: fp asimd', 'CPU implementer\t: 0x00', 'CPU architecture: 8'],
     ...['CPU variant\t: 0x0', 'CPU part\t: 0x000', 'CPU revision\t: 0'],
-  ],
-} as const;
+  ];
+  return [`processor\t: ${id}`, ...(process.arch === 'arm64' ? arm64 : x64), ''];
+}
 
-const commonFiles = (): Record<string, string> => ({
+/** The processors are the cores of one chip. */
+function processorSettings(processors: number): Record<string, string> {
+  const all = processorList(processors);
+  return Object.assign(
+    settings('/sys/devices/system/cpu', { online: all, possible: all, present: all, kernel_max: 63 }),
+    ...Array.from({ length: processors }, (_, id) =>
+      settings(`/sys/devices/system/cpu/cpu${id}/topology`, {
+        core_id: id,
+        physical_package_id: 0,
+        thread_siblings: (2 ** id).toString(16),
+        thread_siblings_list: id,
+        core_siblings_list: all,
+      }),
+    ),
+    settings('/sys/devices/system/node', { online: 0, possible: 0, 'node0/cpulist': all }),
+  );
+}
+
+const commonFiles = (processors: number): Record<string, string> => ({
   '/etc/resolv.conf': `nameserver ${RESOLVER.host}\n`,
   '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n',
   ...OWN_USERS,
-  '/proc/cpuinfo': lines(['processor\t: 0', ...(process.arch === 'arm64' ? PROCESSOR.arm64 : PROCESSOR.x64), '']),
+  '/proc/cpuinfo': lines(Array.from({ length: processors }, (_, id) => processorLines(id, processors)).flat()),
   '/proc/meminfo':
     sizes({
       MemTotal: MEMORY_KIB.total,
@@ -131,15 +156,7 @@ const commonFiles = (): Record<string, string> => ({
     'ipv6/bindv6only': 0,
     'ipv6/conf/all/disable_ipv6': 0,
   }),
-  ...settings('/sys/devices/system/cpu', { online: 0, possible: 0, present: 0, kernel_max: 63 }),
-  ...settings('/sys/devices/system/cpu/cpu0/topology', {
-    core_id: 0,
-    physical_package_id: 0,
-    thread_siblings: 1,
-    thread_siblings_list: 0,
-    core_siblings_list: 0,
-  }),
-  ...settings('/sys/devices/system/node', { online: 0, possible: 0, 'node0/cpulist': 0 }),
+  ...processorSettings(processors),
   ...settings('/sys/kernel/mm/transparent_hugepage', {
     enabled: 'always madvise [never]',
     defrag: 'always defer defer+madvise madvise [never]',
@@ -147,7 +164,7 @@ const commonFiles = (): Record<string, string> => ({
 });
 
 /** The files that never change, by path. */
-export function fixedFiles({ name, address, addresses, bootId }: MachineFacts): Record<string, string> {
+export function fixedFiles({ name, address, addresses, bootId, processors }: MachineFacts): Record<string, string> {
   const interfaces = interfacesOf(address).map((each) =>
     settings(`/sys/class/net/${each.name}`, {
       ifindex: each.index,
@@ -161,7 +178,7 @@ export function fixedFiles({ name, address, addresses, bootId }: MachineFacts): 
   const hosts = [...addresses].map(([host, each]) => `${host === name ? address : each} ${host}`);
   return Object.assign(
     {
-      ...commonFiles(),
+      ...commonFiles(processors),
       '/etc/hostname': `${name}\n`,
       '/etc/hosts': lines(['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...hosts]),
     },
@@ -174,6 +191,7 @@ export interface Moment {
   readonly upUs: Micros;
   readonly wallUs: Micros;
   readonly cpuUs: Micros;
+  readonly processors: number;
   readonly threads: number;
   readonly lastPid: number;
   draw(): number;
@@ -181,18 +199,20 @@ export interface Moment {
 
 /** The files whose content depends on when they are read, by path. */
 export const LIVE_FILES: Readonly<Record<string, (moment: Moment) => string>> = {
-  '/proc/stat': ({ upUs, wallUs, cpuUs, lastPid }) => {
-    const times = `${Math.floor(cpuUs / TICK_US)} 0 0 ${Math.floor(Math.max(0, upUs - cpuUs) / TICK_US)} 0 0 0 0 0 0`;
+  '/proc/stat': ({ upUs, wallUs, cpuUs, lastPid, processors }) => {
+    const times = (busyUs: Micros, allUs: Micros): string =>
+      `${Math.floor(busyUs / TICK_US)} 0 0 ${Math.floor(Math.max(0, allUs - busyUs) / TICK_US)} 0 0 0 0 0 0`;
+    const each = Array.from({ length: processors }, (_, id) => `cpu${id} ${times(id === 0 ? cpuUs : 0, upUs)}`);
     const counts = [
       `btime ${Math.floor((wallUs - upUs) / 1e6)}`,
       `processes ${lastPid}`,
       'procs_running 1',
       'procs_blocked 0',
     ];
-    return lines([`cpu  ${times}`, `cpu0 ${times}`, 'intr 0', 'ctxt 0', ...counts]);
+    return lines([`cpu  ${times(cpuUs, processors * upUs)}`, ...each, 'intr 0', 'ctxt 0', ...counts]);
   },
-  '/proc/uptime': ({ upUs, cpuUs }) =>
-    `${[upUs, Math.max(0, upUs - cpuUs)].map((us) => (Math.floor(us / TICK_US) / 100).toFixed(2)).join(' ')}\n`,
+  '/proc/uptime': ({ upUs, cpuUs, processors }) =>
+    `${[upUs, Math.max(0, processors * upUs - cpuUs)].map((us) => (Math.floor(us / TICK_US) / 100).toFixed(2)).join(' ')}\n`,
   '/proc/loadavg': ({ threads, lastPid }) => `0.00 0.00 0.00 1/${threads} ${lastPid}\n`,
   '/proc/sys/kernel/random/uuid': ({ draw }) => `${uuidOf([draw(), draw(), draw(), draw()])}\n`,
 };

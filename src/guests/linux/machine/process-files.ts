@@ -1,6 +1,6 @@
 import { pageKib } from '../host.js';
 import type { Report } from '../wire/messages.js';
-import { lines, sizes, TICK_US } from './machine-files.js';
+import { lines, processorList, processorMask, sizes, TICK_US } from './machine-files.js';
 
 /** The real size would differ between runs. supervisor/processes/usage.c gives the same. */
 const RESIDENT_KIB = 32_768;
@@ -60,7 +60,7 @@ function statm({ real }: Process): string {
   return `${size} ${residentKib(size * pageKib()) / pageKib()} 0 ${code} 0 ${data} 0\n`;
 }
 
-function status({ real, state }: Process): string {
+function status({ real, state, processors }: Process): string {
   const resident = residentKib(Number(/^VmSize:\s*(\d+)/m.exec(real)?.[1]));
   const size = (kib: number) => `${String(kib).padStart(8)} kB`;
   const own: Readonly<Record<string, string | number>> = {
@@ -76,8 +76,8 @@ function status({ real, state }: Process): string {
     RssShmem: size(0),
     VmPTE: size(0),
     VmSwap: size(0),
-    Cpus_allowed: 1,
-    Cpus_allowed_list: 0,
+    Cpus_allowed: processorMask(processors),
+    Cpus_allowed_list: processorList(processors),
     Mems_allowed: 1,
     Mems_allowed_list: 0,
     voluntary_ctxt_switches: 0,

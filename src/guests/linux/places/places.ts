@@ -111,7 +111,7 @@ function choose(
     binary,
     counts,
   }: { readonly debugFile: Elf | undefined; readonly binary: string; readonly counts: boolean },
-  { packages, awaited = [] }: Choice,
+  { role = 'own', packages, awaited = [] }: Choice,
 ): Omit<Places, 'entries'> {
   const go = goCode(elf, binary);
   const code = go ?? nativeCode(elf, debugFile ?? elf, binary);
@@ -124,7 +124,8 @@ function choose(
   const extra = new Set(awaited.flatMap((given) => functionsNamed(lockOf(given).function, others)));
   const unread = go ? undefined : whyNoGoCode(elf, binary);
   const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
-  return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
+  const own = new Set(chosen.flatMap(({ name, origin }) => (role === 'own' && origin === 'own' ? name : [])));
+  return { ...collect(elf, code, counted, extra, own), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
 }
 
 export function withEntries(places: Omit<Places, 'entries'>): Places {
@@ -190,12 +191,16 @@ export function isNamedBy(part: string, path: string): boolean {
   return spaced(path).includes(spaced(part));
 }
 
-/** @param extra the functions that get sites, but do not count */
+/**
+ * @param extra the functions that get sites, but do not count
+ * @param ownCode the counted functions that are of no library
+ */
 function collect(
   elf: Elf,
   code: Code,
   counted: ReadonlySet<string>,
   extra: ReadonlySet<string>,
+  ownCode: ReadonlySet<string>,
 ): Pick<Places, 'functions' | 'sites'> {
   const functions = new Map<string, CodeFunction>();
   const sites = new Map<number, Site>();
@@ -205,7 +210,12 @@ function collect(
     const declared = { name, file: raw.file, line: raw.line };
     const traits = () => ({ package: code.packageOf(declared), isListed: code.isListed(name), mayHide: false });
     if (!functions.has(name))
-      functions.set(name, { ...declared, ...traits(), ...(extra.has(name) && { isExtra: true }) });
+      functions.set(name, {
+        ...declared,
+        ...traits(),
+        isOwn: ownCode.has(name),
+        ...(extra.has(name) && { isExtra: true }),
+      });
     return name;
   };
   const mark = (address: number, role: Exclude<keyof Site, 'offset'>, name: string): void => {

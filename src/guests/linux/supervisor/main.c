@@ -27,6 +27,7 @@ static void forget_command(void) {
 static void start(const StartOrder *order) {
   is_older_linux = order->is_older_linux;
   is_older_disk = order->is_older_disk;
+  processor_count = order->processors;
   create_clock(vdso);
   finish_root();
   MUST(sethostname(order->host_name, strlen(order->host_name)));

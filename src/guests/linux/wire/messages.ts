@@ -78,6 +78,7 @@ export const ORDERS = {
     freeLogs: 'number',
     /** The time that a call takes. */
     callUs: 'number',
+    processors: 'number',
     /** Whether the machine has no first program, and so never ends. */
     isIdle: 'flag',
     /** Whether the program is known to compute without spinning, so that its loops need no look. */
@@ -223,6 +224,7 @@ export const NOTICES = {
     childrenCpuUs: 'number',
     startedUs: 'number',
     nice: 'number',
+    processors: 'number',
     threads: 'number',
     lastPid: 'number',
   },

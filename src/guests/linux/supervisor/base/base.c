@@ -6,6 +6,7 @@
 
 NodeLimits node_limits;
 bool is_older_linux;
+int64_t processor_count;
 
 // The simulator reads stderr when it finds the supervisor gone.
 void fail(const char *format, ...) {

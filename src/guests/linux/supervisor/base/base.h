@@ -80,6 +80,8 @@ extern NodeLimits node_limits;
 
 // True for an older schedule, whose events must stay.
 extern bool is_older_linux;
+// How many processors the programs see.
+extern int64_t processor_count;
 
 // Bytes that are added at the end and taken from the front.
 typedef struct {

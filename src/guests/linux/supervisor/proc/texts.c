@@ -67,7 +67,8 @@ Bytes description_of(int copy) {
   Answer text = ASK(Describe, .path = path, .real = real_text(path), .state = state, .cpu_us = cpu / MICROSECOND,
                     .children_cpu_us = about ? about->process->children_cpu / MICROSECOND : 0,
                     .started_us = about ? about->process->started / MICROSECOND : 0,
-                    .nice = about ? about->priority.nice : 0, .threads = (int64_t)thread_count, .last_pid = last_id);
+                    .nice = about ? about->priority.nice : 0, .processors = processor_count,
+                    .threads = (int64_t)thread_count, .last_pid = last_id);
   return text.result < 0 ? (Bytes){0} : text.bytes;
 }
 

@@ -109,16 +109,24 @@ HANDLER(ioprio_get, int which, pid_t who) {
   return target ? target->priority.io : -ESRCH;
 }
 
-// The machine has one processor. So runtimes do not spin while they wait for another thread.
+static uint64_t all_processors(void) {
+  return (1UL << processor_count) - 1;
+}
+
 HANDLER(sched_getaffinity, pid_t id, unsigned size, Address to) {
-  uint64_t processors = 1;
-  if (size < sizeof processors || size % sizeof processors != 0) return -EINVAL;
-  if (!target_of(thread, id)) return -ESRCH;
-  return give(thread, to, &processors, sizeof processors) ?: (long)sizeof processors;
+  if (size < sizeof(uint64_t) || size % sizeof(uint64_t) != 0) return -EINVAL;
+  const Thread *target = target_of(thread, id);
+  if (!target) return -ESRCH;
+  uint64_t allowed = all_processors() & ~target->priority.barred_processors;
+  return give(thread, to, &allowed, sizeof allowed) ?: (long)sizeof allowed;
 }
 
 HANDLER(sched_setaffinity, pid_t id, unsigned size, Address from) {
-  unsigned char first = 0;
-  if (!peek(thread, from, &first, least(size, 1))) return -EFAULT;
-  return !target_of(thread, id) ? -ESRCH : first & 1 ? 0 : -EINVAL;
+  uint64_t wanted = 0;
+  if (!peek(thread, from, &wanted, least(size, sizeof wanted))) return -EFAULT;
+  Thread *target = target_of(thread, id);
+  if (!target) return -ESRCH;
+  if (!(wanted & all_processors())) return -EINVAL;
+  target->priority.barred_processors = ~wanted;
+  return 0;
 }

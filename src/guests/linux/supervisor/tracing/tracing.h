@@ -148,6 +148,8 @@ typedef struct {
 // How the program wants a thread to be scheduled. A simulated machine has time for all threads, whatever this says.
 typedef struct {
   int nice, policy, io;
+  // A bit for each processor that it shall not run on.
+  uint64_t barred_processors;
 } Priority;
 
 struct Thread {

@@ -14,7 +14,7 @@ typedef struct { const char *path; int64_t is_read_only; } VolumeOrder;
 typedef struct { const char *image; const char *working_folder; } RootOrder;
 typedef struct { const char *text; } ArgumentOrder;
 typedef struct { const char *text; } VariableOrder;
-typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t skips_idle_wakeups; int64_t is_older_linux; int64_t is_older_disk; int64_t pins_host; int64_t reports_uses; int64_t free_logs; int64_t call_us; int64_t is_idle; int64_t only_computes; const char *host_name; const char *program; } StartOrder;
+typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t skips_idle_wakeups; int64_t is_older_linux; int64_t is_older_disk; int64_t pins_host; int64_t reports_uses; int64_t free_logs; int64_t call_us; int64_t processors; int64_t is_idle; int64_t only_computes; const char *host_name; const char *program; } StartOrder;
 typedef struct { int64_t program; Bytes bytes; } InputOrder;
 typedef struct { int64_t program; int64_t is_interactive; const char *file; } SpawnOrder;
 typedef struct { int64_t program; } KillSpawnedOrder;
@@ -143,7 +143,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnnntt", "nb", "nnt", "n", "", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "tt", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnnnntt", "nb", "nnt", "n", "", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "tt", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
@@ -160,7 +160,7 @@ typedef struct { const char *path; int64_t size; int64_t modified_seconds; } Cod
 typedef struct { int64_t file; int64_t site; int64_t thread; } SiteReport;
 typedef struct { const char *program; const char *folder; Bytes args; Bytes variables; int64_t is_alone; } JvmReport;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } SegmentReport;
-typedef struct { const char *path; const char *real; const char *state; int64_t cpu_us; int64_t children_cpu_us; int64_t started_us; int64_t nice; int64_t threads; int64_t last_pid; } DescribeReport;
+typedef struct { const char *path; const char *real; const char *state; int64_t cpu_us; int64_t children_cpu_us; int64_t started_us; int64_t nice; int64_t processors; int64_t threads; int64_t last_pid; } DescribeReport;
 typedef struct { int64_t file; } FileFlushedReport;
 typedef struct { int64_t file; } FileLockedReport;
 typedef struct { int64_t file; } FileWatchedReport;
@@ -215,7 +215,7 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_Site {12, "nnn", false}
 #define FORM_OF_Jvm {13, "ttbbn", false}
 #define FORM_OF_Segment {14, "nnnb", false}
-#define FORM_OF_Describe {15, "tttnnnnnn", false}
+#define FORM_OF_Describe {15, "tttnnnnnnn", false}
 #define FORM_OF_FileFlushed {16, "n", false}
 #define FORM_OF_FileLocked {17, "n", false}
 #define FORM_OF_FileWatched {18, "n", false}
