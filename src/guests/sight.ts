@@ -76,7 +76,8 @@ export class Sight implements Functions {
     }));
   }
 
-  names(which: 'known' | 'run' | 'extra'): string[] {
+  names(which: 'known' | 'run' | 'own' | 'extra'): string[] {
+    if (which === 'own') return [...this.known.values()].filter(({ isOwn }) => isOwn).map(({ name }) => name);
     if (which === 'run') return [...this.firstUs.keys()].filter((name) => this.known.has(name));
     return [...(which === 'known' ? this.known : this.extras).keys()];
   }

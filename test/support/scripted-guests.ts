@@ -56,7 +56,8 @@ export class ScriptedGuests {
     };
     const launch = () => {
       const { script } = this;
-      if (typeof script !== 'function') return { ...this.equipment, program: script, args: ['guest'], env: {}, files: {} };
+      if (typeof script !== 'function')
+        return { ...this.equipment, program: script, args: ['guest'], env: {}, files: {} };
       const start = (machine: Machine) => {
         let turns: ReturnType<Script> | 'new' = 'new';
         const turn = () => {

@@ -13,7 +13,7 @@ import {
   THROUGHOUT,
   twice,
 } from './schedules/notation.js';
-import { SWEEP, SWEEP_AND_CRASH } from './schedules/races.js';
+import { HELD_SUCCESSORS, OWN_SWEEPS } from './schedules/races.js';
 import { PAUSE_CUT_RESUME } from './schedules/sequences.js';
 import { CLASSIC_SUCCESSION } from './schedules/successions.js';
 import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './schedules/twins.js';
@@ -105,7 +105,9 @@ export const CLASSICS: readonly Classic[] = [
     ],
   ),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  classic('held threads', ['pause'], ['program'], [SWEEP_AND_CRASH, [SWEEP]].map(withDefaults)),
+  classic('held threads', ['pause'], ['program'], OWN_SWEEPS.map(withDefaults)),
+  // Races with a change of role, or with the installation of a snapshot.
+  classic('thread pauses in failovers', ['cut'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
     ...classic('late messages', ['delay'], [], LATE_MESSAGES),

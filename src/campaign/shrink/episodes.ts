@@ -1,6 +1,7 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
+import { isDrawn } from '../../core/ports/functions.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { STANDSTILL_US } from '../../results/story/standstill.js';
@@ -123,12 +124,11 @@ export class FailingEpisodes {
     const { suspects = [] } = this.failing.involved;
     const suspect = suspects[number % suspects.length];
     const run = suspect && this.hunted([Math.max(0, this.at(suspect.fromUs))]);
-    const isDrawn = ({ options }: Nemesis) => options.at === 'any' || options.at === 'rare';
     if (run && isFileOperation(suspect?.function)) return this.aimedAtFiles(run);
-    if (!run?.nemeses.some(isDrawn)) return undefined;
+    if (!run?.nemeses.some(({ options }) => isDrawn(options.at))) return undefined;
     const rounds = number < suspects.length ? '1' : '2';
     const changeOf = (nemesis: Nemesis) =>
-      isDrawn(nemesis)
+      isDrawn(nemesis.options.at)
         ? { at: suspect?.function, rounds, interval: AIMED_INTERVAL }
         : nemesis.options.cue === 'hold' && { rounds };
     return {

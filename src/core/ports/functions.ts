@@ -3,6 +3,19 @@ import type { Micros } from '../kernel/units.js';
 import { describeFileOperation, parseFileOperation } from './file-operations.js';
 import { lockOf } from './function-names.js';
 
+/** The value of the option `at` that sweeps the program's own code. No function has such a name. */
+export const OWN_CODE = 'own-code';
+
+/** Whether this value of the option `at` takes one place after the other, among those that requests pass. */
+export function isSweep(at: unknown): boolean {
+  return at === 'any' || at === OWN_CODE;
+}
+
+/** Whether it leaves the choice of a function to Assay. */
+export function isDrawn(at: unknown): boolean {
+  return isSweep(at) || at === 'rare';
+}
+
 /** A function of the nodes' program or one of its locks, and what a run has seen of it. */
 export interface SeenFunction {
   /** With its package: `go.etcd.io/etcd/raft.(*raft).becomeLeader`, `kv::Store::put`. An overload has its parameters. */
@@ -58,8 +71,11 @@ export interface Functions {
   readonly limits: ReadonlySet<string>;
   /** The functions in the files that the nodes have loaded so far. */
   all(): SeenFunction[];
-  /** `run`: in the order of their first entries. `extra`: those of libraries that do not count, which a fault of this run names. */
-  names(which: 'known' | 'run' | 'extra'): string[];
+  /**
+   * `run`: in the order of their first entries. `own`: those of no library. `extra`: those of libraries that do not count,
+   * which a fault of this run names.
+   */
+  names(which: 'known' | 'run' | 'own' | 'extra'): string[];
   /** Holds the first thread that makes the wanted entry. Undefined if none has by `untilUs`. */
   next(wanted: Wanted): Promise<Entered | undefined>;
   /**

@@ -6,13 +6,22 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { ANY_FILE, AT_START, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import { functionsNamed, lockOf, partsOf } from '../../core/ports/function-names.js';
-import { type Entered, type Functions, shortName, type Wanted } from '../../core/ports/functions.js';
+import {
+  type Entered,
+  type Functions,
+  isDrawn,
+  isSweep,
+  OWN_CODE,
+  shortName,
+  type Wanted,
+} from '../../core/ports/functions.js';
 import type { AvoidedPlaces } from '../../core/ports/places.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import type { FileOperations, FileWait } from './file-operations.js';
 import { LeastTried } from './least-tried.js';
+import { OwnPlaces } from './own-places.js';
 import { PlaceLottery } from './place-lottery.js';
 
 /**
@@ -30,17 +39,26 @@ const SELDOM_SHARE = 0.5;
 /** The share of the waits that are for one node, which gets their operations. Otherwise the leader would mostly come first. */
 const ONE_NODE_SHARE = 0.8;
 
+/**
+ * For the program's own code: the most places that a hunt can take in turn, their share of the waits of `at=any` and
+ * `at=rare`, and the fewest rounds of a sweep. With more places, `at=own-code` draws as `at=any` does.
+ */
+const OWN = { mostPlaces: 1500, shareOfDrawn: 0.5, leastRounds: 10 } as const;
+
+/** The shares of the waits for own code that are for the leader at least, and for a later entry, as into a shared helper. */
+const OWN_SHARES = { leader: 0.5, laterEntry: 0.25 } as const;
+
+/** The share of the waits whose requests come in conflicting pairs. */
+const CONFLICT_SHARE = { own: 0.75, drawn: 0.4 } as const;
+
 /** For `at=rare`: how many places are awaited at once. One that is passed within `quietUs` is not rare. */
 const RARE = { places: 64, quietUs: usFromMs(200) } as const;
 
 /** The share of those waits that are for places that have run. Much of a start runs again when a node installs a snapshot. */
 const RUN_BEFORE_SHARE = 0.5;
 
-/**
- * The operations that are added: to make a thread come, and to meet a fault that is no hold. Mostly one is under way at a
- * time, so that it is known which one is held.
- */
-const OPERATIONS = { whileWaiting: [1, 1, 1, 2], atEntry: 3 } as const;
+/** The operations that are added to meet a fault that is no hold. */
+const OPERATIONS_AT_ENTRY = 3;
 
 /** The time that a fault of an episode or a sequence gets to meet a file operation. */
 export const FILE_WAIT_MS = 3000;
@@ -53,6 +71,7 @@ const NEAREST = 5;
 interface AimContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
+  readonly leader: () => NodeId | undefined;
   readonly functions: Functions | undefined;
   readonly files: FileOperations;
   readonly avoided: AvoidedPlaces;
@@ -68,6 +87,9 @@ export class Aim {
   /** The waits for a place that runs seldom. One more of each keeps the first miss from ending them. */
   private readonly seldom = { waits: 1, hits: 1 };
   private readonly leastTried: LeastTried;
+  private readonly own = new OwnPlaces();
+  /** After `at=own-code`, what is left of that code is rare. So `at=rare` keeps to it, until a wait is in vain. */
+  private keepsToOwn = false;
 
   constructor(private readonly context: AimContext) {
     this.leastTried = new LeastTried(context.files);
@@ -87,6 +109,11 @@ export class Aim {
     ].join(' ');
   }
 
+  /** Whether the nemesis sweeps the program's own code, and has done so with this many rounds. */
+  hasSwept({ at }: PlannedNemesis, rounds: number): boolean {
+    return at?.name === OWN_CODE && rounds >= OWN.leastRounds && (this.own.isSwept || !this.sweepsOwn());
+  }
+
   /** @throws AssayError `bad-option` if the nemesis waits for a function that the program does not have */
   requireKnown({ at, nemesis }: PlannedNemesis): void {
     const { functions } = this.context;
@@ -99,12 +126,14 @@ export class Aim {
     const { functions, load } = this.context;
     if (!at || !functions) return undefined;
     const { name, entry } = at;
-    const entered = await (name === 'any'
-      ? this.anyEntry(functions, random, untilUs)
+    this.keepsToOwn ||= name === OWN_CODE;
+    if (nemesis.needsThreads && !isSweep(name)) load?.addConflict(this.leaderOrAny(random));
+    const entered = await (isSweep(name)
+      ? this.anyEntry(functions, random, untilUs, name === OWN_CODE ? 1 : OWN.shareOfDrawn)
       : name === 'rare'
         ? this.rareEntry(functions, random, { entry, untilUs })
         : functions.next({ functions: named(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));
-    if (entered && !nemesis.needsThreads) load?.add(OPERATIONS.atEntry);
+    if (entered && !nemesis.needsThreads) load?.add(OPERATIONS_AT_ENTRY);
     return entered;
   }
 
@@ -144,30 +173,56 @@ export class Aim {
     for (const lottery of [this.lotteries.busy, this.lotteries.seldom]) lottery.learnHold(place, wentOn);
   }
 
-  private async anyEntry(all: Functions, random: Random, untilUs: Micros): Promise<Entered | undefined> {
-    const { clock, load, absent, signal } = this.context;
-    const nodes = this.context.nodes.filter((node) => !absent?.().includes(node));
-    const { seldom } = this;
+  private async anyEntry(
+    all: Functions,
+    random: Random,
+    untilUs: Micros,
+    ownShare: number,
+  ): Promise<Entered | undefined> {
+    const { clock, signal } = this.context;
     while (clock.nowUs() < untilUs && !signal.aborted) {
-      const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';
-      const { places, quietUs, waitUs, lastEntry } = ANY[way];
-      const functions = this.lotteries[way].draw(this.context.avoided.otherFunctions(all.names('run')), places, random);
-      const node = random.chance(ONE_NODE_SHARE) ? random.pick(nodes) : undefined;
-      const waiting = all.next({
-        functions,
-        node,
-        entry: random.chance(0.5) ? 1 : random.int(1, lastEntry),
-        notBeforeUs: clock.nowUs() + quietUs,
-        untilUs: Math.min(untilUs, clock.nowUs() + waitUs),
-      });
-      load?.add(random.pick(OPERATIONS.whileWaiting), node);
-      const entered = await (load?.probing(waiting, node) ?? waiting);
-      this.lotteries[way].learn(functions, entered?.function);
-      if (way === 'seldom') seldom.waits++;
-      if (way === 'seldom' && entered) seldom.hits++;
+      const isOwn = this.sweepsOwn() && random.chance(ownShare);
+      const entered = await (isOwn ? this.ownEntry(all, random, untilUs) : this.drawnEntry(all, random, untilUs));
       if (entered) return entered;
     }
     return undefined;
+  }
+
+  private async ownEntry(all: Functions, random: Random, endUs: Micros): Promise<Entered | undefined> {
+    const { waitUs, lastEntry } = ANY.busy;
+    const functions = this.own.due(this.ownPlaces(), new Set(all.names('run')), random);
+    const wait = (asked: NodeId, only: Pick<Wanted, 'node' | 'entry'>): Promise<Entered | undefined> => {
+      const untilUs = Math.min(endUs, this.context.clock.nowUs() + waitUs);
+      return this.withRequests(all.next({ functions, untilUs, ...only }), asked, random.chance(CONFLICT_SHARE.own));
+    };
+    const node = random.chance(OWN_SHARES.leader) ? this.leaderOrAny(random) : random.pick(this.presentNodes());
+    const entry = random.chance(OWN_SHARES.laterEntry) ? random.int(2, lastEntry) : 1;
+    // A miss at one node says little, because it may only refuse requests.
+    const entered = (await wait(node, { node, entry })) ?? (await wait(this.leaderOrAny(random), {}));
+    if (entered) this.own.learnHit(entered.function);
+    else this.own.learnMiss();
+    return entered;
+  }
+
+  private async drawnEntry(all: Functions, random: Random, untilUs: Micros): Promise<Entered | undefined> {
+    const { clock, avoided } = this.context;
+    const { seldom } = this;
+    const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';
+    const { places, quietUs, waitUs, lastEntry } = ANY[way];
+    const functions = this.lotteries[way].draw(avoided.otherFunctions(all.names('run')), places, random);
+    const node = random.chance(ONE_NODE_SHARE) ? random.pick(this.presentNodes()) : undefined;
+    const waiting = all.next({
+      functions,
+      node,
+      entry: random.chance(0.5) ? 1 : random.int(1, lastEntry),
+      notBeforeUs: clock.nowUs() + quietUs,
+      untilUs: Math.min(untilUs, clock.nowUs() + waitUs),
+    });
+    const entered = await this.withRequests(waiting, node, way === 'busy' && random.chance(CONFLICT_SHARE.drawn));
+    this.lotteries[way].learn(functions, entered?.function);
+    if (way === 'seldom') seldom.waits++;
+    if (way === 'seldom' && entered) seldom.hits++;
+    return entered;
   }
 
   private async rareEntry(
@@ -175,11 +230,44 @@ export class Aim {
     random: Random,
     wanted: Omit<Wanted, 'functions'>,
   ): Promise<Entered | undefined> {
-    const among = all.names(random.chance(RUN_BEFORE_SHARE) ? 'run' : 'known');
-    const functions = this.lotteries.rare.draw(this.context.avoided.otherFunctions(among), RARE.places, random);
-    const entered = await all.next({ ...wanted, functions, notBeforeUs: this.context.clock.nowUs() + RARE.quietUs });
-    this.lotteries.rare.learn(functions, entered?.function);
+    const { clock, avoided } = this.context;
+    const own = this.own.seldomHit(this.ownPlaces(), random);
+    const among = avoided.otherFunctions(all.names(random.chance(RUN_BEFORE_SHARE) ? 'run' : 'known'));
+    const drawn = this.keepsToOwn && own.length > 0 ? [] : this.lotteries.rare.draw(among, RARE.places, random);
+    const functions = drawn.length === 0 || random.chance(OWN.shareOfDrawn) ? [...own, ...drawn] : drawn;
+    const entered = await all.next({ ...wanted, functions, notBeforeUs: clock.nowUs() + RARE.quietUs });
+    this.lotteries.rare.learn(drawn, entered?.function);
+    if (!entered) this.keepsToOwn = false;
+    else if (own.includes(entered.function)) this.own.learnHit(entered.function);
     return entered;
+  }
+
+  /** Sends requests that may bring a thread. Mostly those of one key are under way, so that it is known which is held. */
+  private withRequests<Result>(waiting: Promise<Result>, node: NodeId | undefined, inPairs: boolean): Promise<Result> {
+    const { load } = this.context;
+    if (!load) return waiting;
+    const send = (): void => (inPairs && node !== undefined ? load.addConflict(node) : load.add(1, node));
+    send();
+    return load.probing(waiting, send);
+  }
+
+  private sweepsOwn(): boolean {
+    return !this.own.isIdle && this.ownPlaces().length > 0;
+  }
+
+  /** Empty if they are too many to take in turn. */
+  private ownPlaces(): readonly string[] {
+    const places = this.context.functions?.names('own') ?? [];
+    return places.length > OWN.mostPlaces ? [] : this.context.avoided.otherFunctions(places);
+  }
+
+  private presentNodes(): NodeId[] {
+    const { nodes, absent } = this.context;
+    return nodes.filter((node) => !absent?.().includes(node));
+  }
+
+  private leaderOrAny(random: Random): NodeId {
+    return this.context.leader() ?? random.pick(this.presentNodes());
   }
 }
 
@@ -198,10 +286,6 @@ function codeLocationsOf({ nemeses, options }: RunPlan): string[] {
     ...(options.schedule?.faults ?? []).map(({ at }) => at?.function),
   ];
   return names.flatMap((name) => (name === undefined || isFileOperation(name) ? [] : name));
-}
-
-function isDrawn(name: string | undefined): boolean {
-  return name === 'any' || name === 'rare';
 }
 
 /** The functions that `given` names: among those that count, or else in the program's other libraries. */

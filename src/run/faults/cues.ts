@@ -62,7 +62,7 @@ interface Waiter {
   readonly cue: Cue;
   readonly order: string | undefined;
   skips: number;
-  readonly wake: (cued: Cued) => void;
+  readonly wake: (cued: Cued | undefined) => void;
 }
 
 /**
@@ -155,6 +155,11 @@ export class Cues {
     return isAwaited;
   }
 
+  /** Ends the waits for a cue that can no longer come. */
+  cancel(cue: Cue): void {
+    for (const waiter of this.waiters) if (waiter.cue === cue && this.waiters.delete(waiter)) waiter.wake(undefined);
+  }
+
   private isAwaited(cue: Cue): boolean {
     for (const waiter of this.waiters) if (waiter.cue === cue) return true;
     return false;
@@ -201,7 +206,7 @@ export class Cues {
         this.waiters.delete(waiter);
         resolve(undefined);
       });
-      const wake = (cued: Cued): void => {
+      const wake = (cued: Cued | undefined): void => {
         clock.clearTimer(timer);
         // Resolve one microsecond later. A schedule that records this time then also injects the fault after the event,
         // not before it.

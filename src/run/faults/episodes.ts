@@ -1,6 +1,7 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
+import { isSweep } from '../../core/ports/functions.js';
 import type { Audit } from '../audit/audit.js';
 import type { EpisodeLoad } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
@@ -44,7 +45,7 @@ const SETTLE_MS = 5000;
 /** The least time for the rounds of an episode, so that a nemesis that waits for a cue may get one. */
 const SHORTEST_MS = 1000;
 
-/** The time that a round with `at=any` gets to find a place. */
+/** The time that a round of a sweep gets to find a place. */
 const PLACE_MS = 200;
 
 /**
@@ -123,6 +124,6 @@ export class Episodes {
 
 /** The time that all rounds of the nemesis need if each pause is as long as it can be. */
 function longestMsOf({ rounds = 1, intervalMs, durationMs, at }: PlannedNemesis): number {
-  const pauseMs = 1.5 * intervalMs + (at?.name === 'any' ? PLACE_MS : isFileOperation(at?.name) ? FILE_WAIT_MS : 0);
+  const pauseMs = 1.5 * intervalMs + (isSweep(at?.name) ? PLACE_MS : isFileOperation(at?.name) ? FILE_WAIT_MS : 0);
   return Math.round(rounds * (pauseMs + (durationMs === 'any' ? LONGEST_ROUND_MS : durationMs)));
 }

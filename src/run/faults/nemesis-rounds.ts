@@ -7,9 +7,9 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import type { Entered } from '../../core/ports/functions.js';
+import { type Entered, OWN_CODE } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
-import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import { isHolding, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Aim } from './aim.js';
 import { type Cue, type Cued, type Cues, JOIN_MESSAGES } from './cues.js';
 import type { ActiveFault, FaultInjector } from './fault-injector.js';
@@ -82,6 +82,8 @@ export class NemesisRounds {
    * ends at this time.
    */
   private sharedPauseUs: Micros = 0;
+  /** The nemeses that may still hold a thread. Without one, an episode need not wait for the cue `hold`. */
+  private readonly holding = new Set<PlannedNemesis>();
 
   constructor(
     private readonly context: RoundsContext,
@@ -94,6 +96,7 @@ export class NemesisRounds {
    */
   async run(nemeses: readonly PlannedNemesis[], untilUs: Micros): Promise<void> {
     const sharesPauses = this.context.nodes.length < 3 && nemeses.length > 1;
+    for (const planned of nemeses.filter(isHolding)) this.holding.add(planned);
     const drawNext = await Promise.all(
       nemeses.map((planned, index) => this.repeatRounds(planned, index, untilUs, sharesPauses)),
     );
@@ -166,6 +169,7 @@ export class NemesisRounds {
       }
       if (played > 0 && aim.isBlind(planned)) break;
       if (!isOfEpisode && aim.isBlind(planned)) note(aim.describeBlindness(planned));
+      if (played > 0 && isOfEpisode && cue === 'hold' && this.holding.size === 0) break;
       let entered: Entered | undefined;
       if (at && !aim.isBlind(planned)) {
         entered = await (isAtFile
@@ -199,18 +203,24 @@ export class NemesisRounds {
       const isHold = episode.faults[0] !== undefined && stallsThread(episode.faults[0]);
       const race =
         entered && isHold
-          ? this.context.conflicts?.race(entered, holdUs, isOfEpisode ? undefined : untilUs())
+          ? this.context.conflicts?.race(
+              entered,
+              holdUs,
+              isOfEpisode ? undefined : untilUs(),
+              at?.name === OWN_CODE,
+            )
           : undefined;
       await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
       if (race) aim.learnHold(race.entered, race.wentOn());
       const goesOn = !race || (await race.end());
-      if (isOfEpisode && (played === rounds || !goesOn)) break;
+      if (isOfEpisode && (played === rounds || !goesOn || aim.hasSwept(planned, played))) break;
       const pauseMs = Math.max(MIN_PAUSE_MS, intervalMs * (0.5 + pace.float()));
       const isShared = sharesPauses && !isOfEpisode;
       if (isShared) this.sharedPauseUs = clock.nowUs() + usFromMs(pauseMs);
       // Those that have waited go first.
       await sleep(clock, orUntilEnd(pauseMs + (isShared ? RETRY_MS : 0)));
     }
+    if (this.holding.delete(planned) && this.holding.size === 0 && isOfEpisode) cues.cancel('hold');
     return () => draw(true);
   }
 

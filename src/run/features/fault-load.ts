@@ -1,3 +1,4 @@
+import { conflictAt } from '../load/aimed.js';
 import type { Clients } from '../load/clients.js';
 import { FaultLoad } from '../load/fault-load.js';
 import type { Testbed } from '../testbed.js';
@@ -16,6 +17,11 @@ export function addFaultLoad(testbed: Testbed, clients: Clients): FaultLoad | un
   return load;
 }
 
+/** Whether the workload bears it that some of its draws are never invoked. */
+export function maySkipDraws({ workload, plan }: Testbed['run']): boolean {
+  return workload.readsOf !== undefined || !plan.options.usersPlugins?.some(({ kind }) => kind === 'workload');
+}
+
 /** A source of further operations, which ends with the load. */
 export function newFaultLoad({ run, clock }: Testbed, clients: Clients): FaultLoad {
   const load = new FaultLoad(
@@ -24,6 +30,9 @@ export function newFaultLoad({ run, clock }: Testbed, clients: Clients): FaultLo
     (node) =>
       node === undefined ? clients.started?.addOperation() : void clients.started?.ask({ node, takes: () => true }),
     () => clients.started?.isThrottled === true,
+    (node) => {
+      for (const request of conflictAt(node, maySkipDraws(run))) void clients.started?.ask(request);
+    },
   );
   run.hooks.add({ onLoadEnd: () => load.stop() });
   return load;

@@ -1,10 +1,12 @@
+import { isSweep } from '../../core/ports/functions.js';
 import type { Audit } from '../audit/audit.js';
 import { Aim, awaitsFunctions } from '../faults/aim.js';
 import type { Clients } from '../load/clients.js';
 import { ConflictingOperations } from '../load/conflicting-operations.js';
 import type { FaultLoad } from '../load/fault-load.js';
+import { isHolding } from '../plan/plan-nemesis.js';
 import type { Testbed } from '../testbed.js';
-import { newFaultLoad } from './fault-load.js';
+import { maySkipDraws, newFaultLoad } from './fault-load.js';
 
 export interface Holds {
   readonly aim: Aim;
@@ -19,8 +21,8 @@ export function addHolds(
   audit: Audit | undefined,
 ): Holds {
   const { plan, hooks, workload, random } = testbed.run;
-  const drawsSites = plan.nemeses.some(({ at }) => at?.name === 'any');
-  const load = faultLoad ?? (drawsSites ? newFaultLoad(testbed, clients) : undefined);
+  const addsRequests = plan.nemeses.some((each) => isSweep(each.at?.name) || isHolding(each));
+  const load = faultLoad ?? (addsRequests ? newFaultLoad(testbed, clients) : undefined);
   const absent = () => audit?.quorums.absent ?? [];
   const aim = new Aim({ ...testbed.faultContext, load, absent });
   if (plan.options.schedule || !awaitsFunctions(plan)) return { aim };
@@ -30,7 +32,7 @@ export function addHolds(
     random: random.fork('rivals'),
     load: clients.load,
     absent,
-    maySkip: workload.readsOf !== undefined || !plan.options.usersPlugins?.some(({ kind }) => kind === 'workload'),
+    maySkip: maySkipDraws(testbed.run),
   });
   hooks.add({ onOutcome: (operation, answer) => conflicts.onOutcome(operation, answer) });
   return { aim, conflicts };

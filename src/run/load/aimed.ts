@@ -37,6 +37,19 @@ export function updateAt(node: NodeId, { like, maySkip = true, onTaken }: Wanted
   };
 }
 
+/** The workload's next operation, and an update of the same key. Ask for them in this order. */
+export function conflictAt(node: NodeId, maySkip: boolean): [Aimed, Aimed] {
+  let update = updateAt(node, { maySkip });
+  const takesFirst = (like: Operation): boolean => {
+    update = updateAt(node, { like, maySkip });
+    return true;
+  };
+  return [
+    { node, takes: takesFirst },
+    { ...update, takes: (operation, skipped) => update.takes(operation, skipped) },
+  ];
+}
+
 function keysOf({ f, key, value }: Operation): unknown[] {
   if (key !== undefined) return [key];
   return f === 'txn' && Array.isArray(value) ? value.flatMap((step) => (Array.isArray(step) ? [step[1]] : [])) : [];

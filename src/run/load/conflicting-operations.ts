@@ -82,8 +82,9 @@ export class ConflictingOperations {
    * Call as the hold begins.
    *
    * @param endUs when the load ends, if that is fixed. A schedule lists no later operation.
+   * @param isOfTour whether the holds are to reach many places. They then get few crashes, and make no way for an audit.
    */
-  race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY): Race {
+  race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY, isOfTour = false): Race {
     const hold: Hold = {
       node: entered.node,
       holdUs,
@@ -96,6 +97,7 @@ export class ConflictingOperations {
     };
     const { cues } = this.context;
     const { rewrites, syncs } = cues.stepsOf(hold.node);
+    const place = isOfTour ? '' : entered.function;
     let needsAudit = Promise.resolve(false);
     this.holds++;
     void this.during(hold);
@@ -103,19 +105,19 @@ export class ConflictingOperations {
       hold.isHeld = false;
       const hasSynced = cues.stepsOf(hold.node).syncs > syncs;
       hold.wentOn ||= hasSynced;
-      const crashes = hold.isStuck && hasSynced && this.isWorthCrash(entered) && cues.storedDuringHold(hold.node);
+      const crashes = hold.isStuck && hasSynced && this.isWorthCrash(place) && cues.storedDuringHold(hold.node);
       needsAudit = crashes ? this.afterCrash(hold).then(() => false) : this.after(hold, rewrites);
       entered.release();
     };
     return {
       entered: { ...entered, release },
       wentOn: () => hold.wentOn,
-      end: async () => !(await needsAudit) && (this.hasAnswered || this.holds < MOST_MUTE_HOLDS),
+      end: async () => (!(await needsAudit) || isOfTour) && (this.hasAnswered || this.holds < MOST_MUTE_HOLDS),
     };
   }
 
   /** A crash costs as much as several holds, so each further one at a place is less likely. */
-  private isWorthCrash({ function: place }: Entered): boolean {
+  private isWorthCrash(place: string): boolean {
     const times = (this.halfStored.get(place) ?? 0) + 1;
     this.halfStored.set(place, times);
     return this.context.random.chance(1 / times ** 2);

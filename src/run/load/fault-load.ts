@@ -25,19 +25,22 @@ const PROBES = { share: 0.12, leastUs: usFromMs(40), followed: 12 } as const;
  */
 export class FaultLoad {
   private isOver = false;
+  private isConflictDue = false;
   private toFollow = 0;
-  /** The node that the probes go to. */
-  private probed: NodeId | undefined;
+  /** Sends the next probe of the latest wait. */
+  private sendProbe: (() => void) | undefined;
 
   /**
    * @param addOperation makes one more operation due at once, by default for the node that its client chooses
    * @param isThrottled whether a probe should be left out now
+   * @param sendConflict makes two conflicting operations due at once
    */
   constructor(
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly addOperation: (node?: NodeId) => void,
     private readonly isThrottled: () => boolean,
+    private readonly sendConflict: (node: NodeId) => void,
   ) {}
 
   /** Resolves when the fault is to begin. */
@@ -57,21 +60,21 @@ export class FaultLoad {
   onSuccess(): void {
     if (this.toFollow === 0) return;
     this.toFollow--;
-    this.add(1, this.probed);
+    this.sendProbe?.();
   }
 
   /** Adds operations at growing gaps until `waiting` ends, so that a long wait costs hardly more than a short one. */
-  async probing<Result>(waiting: Promise<Result>, node?: NodeId): Promise<Result> {
+  async probing<Result>(waiting: Promise<Result>, send = (): void => this.add(1)): Promise<Result> {
     const { clock } = this;
     const fromUs = clock.nowUs();
     const gapUs = (): Micros => Math.max(PROBES.leastUs, Math.round(PROBES.share * (clock.nowUs() - fromUs)));
     const probe = (): void => {
-      if (!this.isThrottled()) this.add(1, node);
+      if (!this.isThrottled()) send();
       timer = clock.setTimer(gapUs(), probe);
     };
     let timer = clock.setTimer(gapUs(), probe);
     this.toFollow = PROBES.followed;
-    this.probed = node;
+    this.sendProbe = send;
     try {
       return await waiting;
     } finally {
@@ -83,6 +86,20 @@ export class FaultLoad {
   add(operations: number, node?: NodeId): void {
     for (let left = operations; left > 0; left--)
       this.clock.setTimer(this.random.int(1, SPREAD_US), () => this.isOver || this.addOperation(node));
+  }
+
+  /**
+   * Sends two conflicting operations in the same instant. A runtime such as tokio wakes a second thread only if it finds
+   * work for two. Otherwise no thread would watch the sockets while the first one is held.
+   */
+  addConflict(node: NodeId): void {
+    // Each of the two successes asks for a further probe.
+    if (this.isConflictDue) return;
+    this.isConflictDue = true;
+    this.clock.setTimer(this.random.int(1, SPREAD_US), () => {
+      this.isConflictDue = false;
+      if (!this.isOver) this.sendConflict(node);
+    });
   }
 
   /** Ends with the load, because a schedule lists no later operation. */

@@ -10,6 +10,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { FAULT_KINDS, hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
+import { isSweep } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from '../faults/change-stages.js';
@@ -272,7 +273,7 @@ function atOf(
 ): PlannedNemesis['at'] {
   const { at: name, entry } = timing;
   const owner = `nemesis ${nemesis.name}`;
-  if (entry !== undefined && (name === undefined || name === 'any' || isAnyFile(name)))
+  if (entry !== undefined && (name === undefined || isSweep(name) || isAnyFile(name)))
     throw new AssayError(
       'bad-option',
       `option "entry" of ${owner} needs a function whose calls it can count`,

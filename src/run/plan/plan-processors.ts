@@ -1,5 +1,5 @@
-import { AssayError } from '../../core/kernel/errors.js';
 import type { Abilities } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isHolding, type PlannedNemesis } from './plan-nemesis.js';
 import { hasThreads } from './unsupported-faults.js';

@@ -226,9 +226,8 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     const { record, folder: results } = await hunt(quarry, { ...environment, onCounted: (_, run) => runs.push(run) });
     const read = (name: string) => readFileSync(join(results, name), 'utf8');
     expect(record.failures ?? []).toEqual([]);
-    const holding = runs.find(({ options }) => options.nemeses.some((each) => each.options.at === 'any'));
-    // The opening has ten rounds of holds, and some find no function in time.
-    expect(holding?.counts.faults.pause?.injected).toBeGreaterThan(3);
+    const holding = runs.find(({ options }) => options.nemeses.some((each) => each.options.at === 'own-code'));
+    expect(holding?.counts.faults.pause?.injected).toBeGreaterThan(9);
     expect(campaignRecordSchema.parse(JSON.parse(read('campaign.json'))).functions).toEqual(record.functions);
     expect(describeGaps(record.functions)).toMatch(
       /^8 of 9 functions ran\. Largest gaps: snapshots \(0 of 1\)\. To reach/,

@@ -101,6 +101,22 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     },
   );
 
+  inTurn(it)('among workers that share a poller needs two processors, and shows again under its schedule', async () => {
+    const bin = await release('shared-poller', '-fno-inline');
+    const options = runOf(bin, 'cas', { at: 'own-code' }, { timeLimitMs: 6000, rate: 1 });
+    const { record, recorder } = await played(options, undefined, catalogue);
+    expect([record.verdict, record.options.processors]).toEqual(['invalid', 2]);
+    expect(record.replay).toContain('--processors 2');
+    const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
+    const repeated = (await played(scheduled, undefined, catalogue)).record;
+    expect([repeated.verdict, repeated.facts.systemCalls]).toEqual(['invalid', record.facts.systemCalls]);
+    expect((await played({ ...options, processors: 1 }, undefined, catalogue)).record.verdict).toBe('valid');
+  });
+
+  it('has no processors to choose from in a reference protocol', async () => {
+    await expect(played(runOptions({ system: 'raft', processors: 2 }))).rejects.toThrow('only Linux programs');
+  });
+
   inTurn(it)('in a stripped static program is found by a sweep', async () => {
     const options = runOf(
       await release('races', '-static', '-s'),

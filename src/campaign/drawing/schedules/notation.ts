@@ -1,4 +1,5 @@
 import type { Random } from '../../../core/kernel/random.js';
+import { OWN_CODE } from '../../../core/ports/functions.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { asMs, between } from '../option-space.js';
 
@@ -105,11 +106,14 @@ export function once(schedule: DirectedSchedule): DirectedSchedule {
 /** The most rounds that a brief schedule names. */
 const BRIEF_ROUNDS = 10;
 
-/** The same, with few rounds. */
+/** The same, with few rounds. A sweep of the program's own code ends by itself. */
 export function briefly(schedule: DirectedSchedule): DirectedSchedule {
   return once(schedule).map(({ options, ...nemesis }) => ({
     ...nemesis,
-    options: Number(options.rounds) > BRIEF_ROUNDS ? { ...options, rounds: String(BRIEF_ROUNDS) } : options,
+    options:
+      Number(options.rounds) > BRIEF_ROUNDS && options.at !== OWN_CODE
+        ? { ...options, rounds: String(BRIEF_ROUNDS) }
+        : options,
   }));
 }
 

@@ -1,14 +1,21 @@
+import { OWN_CODE } from '../../../core/ports/functions.js';
 import { CUT_OFF } from './mixing.js';
-import { type DirectedSchedule, kill, packet, partition, stall, times } from './notation.js';
+import { type DirectedNemesis, type DirectedSchedule, kill, packet, partition, stall, times } from './notation.js';
 
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
-export const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
+const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
 
 /** The node may have stored half of the held thread's work, and crashes before it can store the rest. */
 const AT_RELEASE = kill({ target: 'one', cue: 'hold', rounds: '30' }, { lastsMs: [1, 10], pausesMs: [1, 2] });
 
 /** The holds outlast the interval in which programs commonly flush in the background. */
-export const SWEEP_AND_CRASH: DirectedSchedule = [{ ...SWEEP, lastsMs: [120, 250] }, AT_RELEASE];
+const SWEEP_AND_CRASH: DirectedSchedule = [{ ...SWEEP, lastsMs: [120, 250] }, AT_RELEASE];
+
+/** A costly server gets few episodes, so one must reach all of its own code. That is tested less than its libraries. */
+const OWN_SWEEP: DirectedNemesis = { ...SWEEP, options: { at: OWN_CODE, rounds: '150' }, lastsMs: [120, 160] };
+
+/** The first holds of a hunt, with and without crashes. */
+export const OWN_SWEEPS: readonly DirectedSchedule[] = [[OWN_SWEEP, AT_RELEASE], [OWN_SWEEP]];
 
 const SELDOM = { at: 'rare' } as const;
 
@@ -18,15 +25,31 @@ const LONG_HOLD = stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] });
 /** A node is held while it sends or installs a snapshot, and falls behind again. */
 export const HELD_LAGGARD: DirectedSchedule = [LONG_HOLD, CUT_OFF];
 
+/** Nodes are held as they take over, step down and catch up. No node restarts, so this is cheap for any server. */
+export const HELD_SUCCESSORS: DirectedSchedule = [
+  stall({ ...SELDOM, rounds: '10' }, { lastsMs: [150, 300], pausesMs: [1, 2] }),
+  partition(
+    { shape: 'isolate-leader', rounds: '3' },
+    { lastsMs: [1200, 2000], pausesMs: [400, 800], outrunsLog: true },
+  ),
+];
+
+const SWEEPS: readonly DirectedSchedule[] = [
+  SWEEP_AND_CRASH,
+  [SWEEP],
+  // The program takes snapshots often.
+  [{ ...SWEEP, outrunsLog: true }, AT_RELEASE],
+  SWEEP_AND_CRASH,
+];
+
 /** Holds with few other faults, so that the audit comes right after the last one. */
 export const RACES: readonly DirectedSchedule[] = [
-  ...times(2, [SWEEP]),
-  ...times(4, SWEEP_AND_CRASH),
-  // The program takes snapshots often.
-  ...times(2, [{ ...SWEEP, outrunsLog: true }, AT_RELEASE]),
+  ...SWEEPS,
+  ...SWEEPS,
   // Timers and work in the background overtake the held thread.
   [stall({ at: 'any', rounds: '8' }, { lastsMs: [300, 1200], pausesMs: [10, 10] })],
   HELD_LAGGARD,
+  HELD_SUCCESSORS,
 ];
 
 /** An older update reaches a replica after a newer one. These faults suit an audit with bare quorums. */

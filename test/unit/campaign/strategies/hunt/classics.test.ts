@@ -93,7 +93,7 @@ it('a server gets each classic once and briefly in two runs, and the hunt says w
   // The leader is cut off twice, to measure the election, once under reads alone, and once for long.
   expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(CLASSICS.length + 3);
   const holds = opening.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'stall'));
-  expect(holds.map(({ options }) => options.rounds)).toEqual(['10']);
+  expect(holds.map(({ options }) => `${options.at} ${options.rounds}`)).toEqual(['own-code 150', 'rare 10']);
 });
 
 it('the classics that a run has left out come first in the next', async () => {
