@@ -61,6 +61,8 @@ export class Sight implements Functions {
     readonly packages: readonly string[] | undefined,
     /** The names that faults wait for, until a function that counts has them. */
     public missing: readonly string[] = [],
+    /** Whether the harness's code goes on as soon as a wait ends. */
+    private readonly wakesHarness = true,
   ) {}
 
   all(): SeenFunction[] {
@@ -86,7 +88,9 @@ export class Sight implements Functions {
     const { world, waits } = this;
     return new Promise((resolve) => {
       const end = (entered: Entered | undefined): void => {
-        if (waits.delete(wait)) resolve(entered);
+        if (!waits.delete(wait)) return;
+        if (this.wakesHarness) world.linger();
+        resolve(entered);
       };
       const functions = new Set(wanted.functions);
       const wait: Wait = {

@@ -78,7 +78,9 @@ export class Guests implements Population {
     const steps = stepsReader(options, (event) => options.onTrace?.(event));
     const { guest, image } = nodeTraitsOf(options.system);
     const packages = (guest ?? image)?.packages;
-    this.functions = options.seesFunctions ? new Sight(world, packages, options.awaitedFunctions) : undefined;
+    this.functions = options.seesFunctions
+      ? new Sight(world, packages, options.awaitedFunctions, options.wakesAtEntries)
+      : undefined;
     const context = {
       ...surroundings,
       steps,

@@ -203,12 +203,7 @@ export class NemesisRounds {
       const isHold = episode.faults[0] !== undefined && stallsThread(episode.faults[0]);
       const race =
         entered && isHold
-          ? this.context.conflicts?.race(
-              entered,
-              holdUs,
-              isOfEpisode ? undefined : untilUs(),
-              at?.name === OWN_CODE,
-            )
+          ? this.context.conflicts?.race(entered, holdUs, isOfEpisode ? undefined : untilUs(), at?.name === OWN_CODE)
           : undefined;
       await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
       if (race) aim.learnHold(race.entered, race.wentOn());

@@ -305,7 +305,7 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: REVISION_18,
-    what: 'where threads are paused, the requests before a pause, and the number of processors in such a run',
+    what: 'where and when a fault at a function begins, the requests before it, and the number of processors',
     affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
   },
 ];
