@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
+import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { InvokeEvent, RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -111,6 +112,13 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     const repeated = (await played(scheduled, undefined, catalogue)).record;
     expect([repeated.verdict, repeated.facts.systemCalls]).toEqual(['invalid', record.facts.systemCalls]);
     expect((await played({ ...options, processors: 1 }, undefined, catalogue)).record.verdict).toBe('valid');
+  });
+
+  inTurn(it)('is hunted with the usual processors, with two and with four', async () => {
+    const systemOptions = { bin: await release('races', '-fno-inline') };
+    const drawer = new RunDrawer({ system: 'races', backend: 'sim', systemOptions }, catalogue);
+    const runs = await Promise.all(Array.from({ length: 40 }, (_, seed) => drawer.draw(seed)));
+    expect(new Set(runs.map(({ processors }) => processors))).toEqual(new Set([undefined, 2, 4]));
   });
 
   it('has no processors to choose from in a reference protocol', async () => {

@@ -64,11 +64,11 @@ Bytes description_of(int copy) {
   const Thread *about = thread_with(task ?: process);
   const char *state = !about || about->state == HAS_LEFT ? "Z" : about->state == RUNNABLE ? "R" : "S";
   Nanos cpu = !process ? machine_cpu : !about ? 0 : task ? about->cpu : about->process->cpu;
-  Answer text = ASK(Describe, .path = path, .real = real_text(path), .state = state, .cpu_us = cpu / MICROSECOND,
-                    .children_cpu_us = about ? about->process->children_cpu / MICROSECOND : 0,
-                    .started_us = about ? about->process->started / MICROSECOND : 0,
-                    .nice = about ? about->priority.nice : 0, .processors = processor_count,
-                    .threads = (int64_t)thread_count, .last_pid = last_id);
+  Answer text =
+      ASK(Describe, .path = path, .real = real_text(path), .state = state, .cpu_us = cpu / MICROSECOND,
+          .children_cpu_us = about ? about->process->children_cpu / MICROSECOND : 0,
+          .started_us = about ? about->process->started / MICROSECOND : 0, .nice = about ? about->priority.nice : 0,
+          .processors = processor_count, .threads = (int64_t)thread_count, .last_pid = last_id);
   return text.result < 0 ? (Bytes){0} : text.bytes;
 }
 
