@@ -142,7 +142,10 @@ export class RunPlanner {
     const { outline } = this;
     const { drawer, seed } = this.given;
     const nodes = wishesOf(schedule).nodes ?? outline.nodes;
-    const families = onlyFamily([schedule.map((nemesis) => ({ ...nemesis, nodes }))]);
+    // That run has no episodes yet, and so cannot restrict its load.
+    const families = onlyFamily([
+      schedule.map(({ options: { load: _, ...options }, ...rest }) => ({ ...rest, options, nodes })),
+    ]);
     return new EpisodeDrawer(await drawer.firstPossible(seed, { families, outline }), await drawer.possible(), {
       startCost: this.sources.startCost,
     });
