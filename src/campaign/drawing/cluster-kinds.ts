@@ -65,9 +65,8 @@ function ofGuests({ target }: PossibleRuns): (Need | false)[] {
   return ['program', 'cheap-runs', target.system.steadiness !== undefined && 'promised-service'];
 }
 
-function ofDisk({ target, kinds }: PossibleRuns): Need {
-  if (!kinds.includes('power')) return 'no-disk';
-  return nodeTraitsOf(target.system).program ? 'messages' : 'client';
+function ofDisk({ target, kinds }: PossibleRuns): Need | false {
+  return kinds.includes('power') ? nodeTraitsOf(target.system).program !== undefined && 'messages' : 'no-disk';
 }
 
 /** Whether the runs have test commands in place of clients. */

@@ -77,7 +77,6 @@ const UNDOES_RENAME = power({ ...ONE, ...at('rename'), damage: 'unsynced' }, AT_
 /** By name. A short hunt may get only to the first ones. A repetition meets another file operation, or other nodes. */
 export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
   'restarts while a snapshot is sent': scenario(SMALL, [FOLLOWER_LAGS, SLOW_LINKS, RESTART, RESTART]),
-  'maintenance while a snapshot is installed': scenario(SMALL, MAINTAINED_LAGGARD, 2),
   'a lost leader while a node catches up': scenario(SMALL, leaderLost(partition(ALONE, AT_ONCE)), 2),
   'two crashes while a node catches up': scenario(SMALL, leaderLost(kill(ONE, AT_ONCE)), 2),
   'maintenance on a full disk': scenario(SMALL, [
@@ -115,6 +114,7 @@ export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
     kill({ ...ONE, ...THIRD, after: 'fault', until: 'end' }, AT_ONCE),
   ]),
   'a leader with one minority after another': scenario({ nodes: 7 }, MINORITIES, 3),
+  'maintenance while a snapshot is installed': scenario(SMALL, MAINTAINED_LAGGARD),
   'late answers reach a paused leader': scenario(
     { nodes: 3 },
     [
