@@ -51,6 +51,10 @@ export class LargeValues {
   }
 }
 
+export function isLargeValue(value: unknown): boolean {
+  return typeof value === 'string' && LABEL.test(value);
+}
+
 /** Gives the client the full text for each label, and turns the texts that it returns into labels. */
 export function withLargeValues(client: Client): Client {
   return {

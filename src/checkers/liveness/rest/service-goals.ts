@@ -1,3 +1,4 @@
+import { isLargeValue } from '../../../core/generator/large-values.js';
 import type { Operation } from '../../../core/history/events.js';
 import type { Asked, RestEvent } from '../../../core/history/liveness-events.js';
 import { count } from '../../../core/kernel/count.js';
@@ -157,9 +158,11 @@ export function everyKind(
 
 function sureToSucceed(failed: Operation, kinds: ReadonlyMap<string, Kind>): Operation[] | undefined {
   if (UNCONDITIONAL.has(failed.f)) return [failed];
-  const { key, value } = kinds.get('write')?.served ?? {};
+  const { key, value: written } = kinds.get('write')?.served ?? {};
   const wanted: unknown = failed.value;
-  if (failed.f !== 'cas' || key === undefined || value == null || !Array.isArray(wanted)) return undefined;
+  if (failed.f !== 'cas' || key === undefined || written == null || !Array.isArray(wanted)) return undefined;
+  // Large values are only written and read.
+  const value = isLargeValue(written) ? 0 : written;
   return [
     { f: 'write', key, value },
     { f: 'cas', key, value: [value, wanted[1]] },

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { everyKind } from '../../../../src/checkers/liveness/rest/service-goals.js';
 import { LargeValues, withLargeValues } from '../../../../src/core/generator/large-values.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 
@@ -26,4 +27,13 @@ it('a long run writes ever fewer large values', () => {
   const writes = Array.from({ length: 100_000 }, () => values.next(0.08)).filter((each) => each?.f === 'write');
   expect(writes.length).toBeGreaterThan(500);
   expect(writes.length).toBeLessThan(1000);
+});
+
+it('the cas that must succeed at the end of a run expects no large value', () => {
+  const kinds = new Map([
+    ['write', { tries: 1, served: { f: 'write', key: 'large1', value: LABEL } }],
+    ['cas', { tries: 1, failed: { operation: { f: 'cas', key: 'k1', value: [1, 2] }, error: 'cas-mismatch' } }],
+  ]);
+  const [goal] = everyKind(kinds, { patience: () => false, electionUs: 1, knowsOperations: true });
+  expect(goal?.pending()).toMatchObject({ operations: [{ value: 0 }, { f: 'cas', value: [0, 2] }] });
 });
