@@ -1,4 +1,14 @@
-import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { runOptions } from 'assay';
 import { execa } from 'execa';
@@ -9,8 +19,11 @@ import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { functionsNamed, withoutParameters } from '../../../src/core/ports/function-names.js';
 import type { Functions } from '../../../src/core/ports/functions.js';
+import type { GuestProgram, Machine } from '../../../src/guests/guest.js';
 import { javaCache } from '../../../src/guests/linux/jvm/cache.js';
 import { loadNative } from '../../../src/guests/linux/load.js';
+import { NativeProcess } from '../../../src/guests/linux/process.js';
+import { workingSupervisor } from '../../../src/guests/linux/supervisor.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -38,8 +51,7 @@ function javas(): string[] {
   return [...new Set([findInPath('java') ?? '', ...installed].filter(existsSync).map((path) => realpathSync(path)))];
 }
 
-async function simulated(java: string, args: string[]) {
-  const program = await loadNative({ file: java, args });
+async function simulated(program: GuestProgram) {
   const guests = new ScriptedGuests(1, ['tour']);
   await guests.play(() => guests.start(guests.n1, program, 10_000)).finally(() => guests.n1.stop());
   const all = guests.sight?.all().filter((each) => each.package === 'tour') ?? [];
@@ -91,7 +103,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
   inTurn(it).each(javas())('work as before on %s, and are listed as JaCoCo lists them', async (java) => {
     // The JIT logs each method that it gives up because of its monitors.
     const args = ['-Xverify:remote', '-Xbatch', '-Xlog:monitormismatch', '-cp', classes, 'tour.Tour'];
-    const { all, log, doubts } = await simulated(java, args);
+    const { all, log, doubts } = await simulated(await loadNative({ file: java, args }));
     const expected = (await execa(java, args)).stdout.split('\n');
     expect([log.slice(0, expected.length), doubts]).toEqual([expected, []]);
     const rows = all.flatMap(({ name, firstUs, isListed }) =>
@@ -124,7 +136,9 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
   });
 
   inTurn(it)('have their locks and the names that users type, also in a module', async () => {
-    const { all } = await simulated('java', ['--module-path', classes, '-m', 'methods/tour.Tour']);
+    const { all } = await simulated(
+      await loadNative({ file: 'java', args: ['-p', classes, '-m', 'methods/tour.Tour'] }),
+    );
     const lines = readFileSync(join(SOURCES, 'tour/Tour.java'), 'utf8').split('\n');
     const locks = all.filter(({ name, firstUs }) => name.includes('takeLocks#') && firstUs !== undefined);
     expect(locks.map(({ line = 0 }) => lines[line - 1]?.trim())).toEqual([
@@ -182,6 +196,28 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
     expect([warm.facts.systemCalls, statSync(list).ctimeMs]).toEqual([record.facts.systemCalls, ctimeMs]);
     rmSync(join(list, '..'), { recursive: true });
     expect((await performTrial(options, environment)).facts.systemCalls).toBe(record.facts.systemCalls);
+  });
+
+  inTurn(it)('are seen in an image, behind an absolute link', async () => {
+    const [image, file] = [join(folder, 'image'), javas()[0] as string];
+    cpSync(classes, join(image, 'app-1.0'), { recursive: true });
+    symlinkSync('/app-1.0', join(image, 'app'));
+    const runtime = ['/usr', '/lib', '/lib64', '/etc', join(file, '../..')].filter(existsSync);
+    const mounted = Object.fromEntries(runtime.map((path) => [path, realpathSync(path)]));
+    const launch = { file, args: [file, 'tour.Tour'], env: { CLASSPATH: '/app' }, shared: [], mounted, image };
+    const build = await workingSupervisor();
+    const start = (machine: Machine) => new NativeProcess(build, launch, machine);
+    const { all } = await simulated({ hash: '', way: '', start });
+    expect(all.find(({ name }) => name === 'tour/Tour.halve')?.firstUs).toBeDefined();
+  });
+
+  inTurn(it)('get no probes under a schedule that failed without them', async () => {
+    const options = runOf(`java -jar ${jar}`, 'none', '');
+    const { schedule } = new ScheduleRecorder().scheduled(options, { rule: 'none', checker: 'none' });
+    expect(await observed({ ...options, schedule: { ...schedule, revision: 17 } })).toMatchObject({
+      ran: [],
+      limits: [expect.stringContaining('a schedule from an older Assay')],
+    });
   });
 
   inTurn(it)('count as `packages` says', async () => {
