@@ -137,7 +137,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
 
   inTurn(it)('have their locks and the names that users type, also in a module', async () => {
     const { all } = await simulated(
-      await loadNative({ file: 'java', args: ['-p', classes, '-m', 'methods/tour.Tour'] }),
+      await loadNative({ file: 'java', args: ['--module-path', classes, '-m', 'methods/tour.Tour'] }),
     );
     const lines = readFileSync(join(SOURCES, 'tour/Tour.java'), 'utf8').split('\n');
     const locks = all.filter(({ name, firstUs }) => name.includes('takeLocks#') && firstUs !== undefined);
@@ -181,7 +181,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
     // Its name makes this entry of the cache the test's own.
     const broken = join(folder, `${folder.slice(-6)}.jar`);
     cpSync(join(folder, 'manifest'), broken);
-    const options = runOf(`exec java -cp ${jar}:${broken} kv.Races`, 'none', '');
+    const options = runOf(`cd /tmp\nexec java -cp ${jar}:${broken}: kv.Races`, 'none', '');
     const { record, ran, limits } = await observed(options);
     expect(ran?.filter((name) => !name.startsWith('kv/'))).toEqual(['org/example/raft/Log.append']);
     expect(limits).toEqual([
@@ -226,13 +226,12 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
     expect(await observed(options, [])).toMatchObject({ ran: [], limits: [], record: { verdict: 'valid' } });
   });
 
-  inTurn(it)("are not seen on the node's own disk, and the run goes on and says so", async () => {
-    const { record, events } = await observed(
-      runOf(`cp ${jar} ${folder}/libraries.jar .\njava -jar app.jar`, 'none', 'any'),
-    );
+  inTurn(it).each([
+    ["/assay/data/app.jar, which is on the node's own disk", `cp ${jar} ${folder}/libraries.jar .\njava -jar app.jar`],
+    ['a JVM with -Xshare:on', `java -Xshare:on -jar ${jar}`],
+  ])('are not seen in %s, and the run goes on and says so', async (what, script) => {
+    const { record, events } = await observed(runOf(script, 'none', 'any'));
     expect(record.verdict).toBe('valid');
-    expect(JSON.stringify(events)).toContain(
-      "cannot see the methods of /assay/data/app.jar, which is on the node's own disk",
-    );
+    expect(JSON.stringify(events)).toContain(`cannot see the methods of ${what}`);
   });
 });

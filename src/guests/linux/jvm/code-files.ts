@@ -1,6 +1,8 @@
 // Finds the jars and class files from which a JVM loads its program.
+import { lstatSync } from 'node:fs';
 import { posix } from 'node:path';
 import { filesIn } from '../../../backends/build/file-hashes.js';
+import { orUndefined } from '../../../core/kernel/thrown.js';
 import { isFile } from '../../../core/reading/files.js';
 import type { FoundFile } from '../places/java/class-path.js';
 import type { JavaCommand } from './command.js';
@@ -8,15 +10,18 @@ import { withManifests } from './manifests.js';
 import type { NodeView } from './node-view.js';
 
 const UNSEEN = 'Assay cannot see the methods of';
+const CLASS = /\.class$/;
+const OF_SYSTEM = /^\/(assay|s?bin|etc|lib\w*|opt|proc|sys|usr|var)$|\/(\.[^/]*|node_modules)$/;
 const CODE = /\.(jar|class)$/;
 
 /** In the order of the module path and the class path. `limits` tells of those that Assay cannot replace. */
 export function codeFilesOf(
-  { classPath, modulePath, home }: JavaCommand,
+  command: JavaCommand,
   view: NodeView,
 ): { readonly files: FoundFile[]; readonly limits: string[] } {
-  if (view.namesIn(`${home}/lib`).includes('j9vm'))
-    return { files: [], limits: [`${UNSEEN} a program on OpenJ9. Use a JVM with HotSpot.`] };
+  const { classPath, modulePath } = command;
+  const refusal = whyNoProbes(command, view);
+  if (refusal) return { files: [], limits: [refusal] };
   const modules = modulePath.flatMap((path) => modulesIn(path, view)).map((path) => view.realPath(path));
   const entries = [...new Set([...modules, ...withManifests(classPath, view)])];
   const files = entries
@@ -35,6 +40,13 @@ export function codeFilesOf(
   return { files, limits: files.length > 0 ? [] : [limit] };
 }
 
+function whyNoProbes({ home, options }: JavaCommand, view: NodeView): string | undefined {
+  if (view.namesIn(`${home}/lib`).includes('j9vm')) return `${UNSEEN} a program on OpenJ9. Use a JVM with HotSpot.`;
+  // The JVM would refuse to start, because its archive of classes does not match the copies.
+  const strict = options.find((option) => option === '-Xshare:on' || option === '-XX:AOTMode=on');
+  return strict && `${UNSEEN} a JVM with ${strict}. Leave out that option.`;
+}
+
 /** An entry of the module path is a module, or a folder of them. */
 function modulesIn(entry: string, view: NodeView): string[] {
   const isModule = (path: string): boolean => path.endsWith('.jar') || view.namesIn(path).includes('module-info.class');
@@ -49,7 +61,13 @@ function modulesIn(entry: string, view: NodeView): string[] {
 function filesAt(entry: string, view: NodeView): FoundFile[] {
   const found = view.onMachine(entry);
   if (isFile(found)) return [{ path: entry, onMachine: found }];
-  return filesIn(found, /\.class$/)
+  // An empty entry means the working folder, such as / or /tmp. The machine's folder of that name is not the program's.
+  if (found === entry && view.isOnDisk(entry)) return [];
+  const packages = view.namesIn(entry).filter((name) => !OF_SYSTEM.test(posix.join(entry, name)));
+  const folders = packages
+    .map((name) => posix.join(found, name))
+    .filter((path) => orUndefined(() => lstatSync(path))?.isDirectory());
+  return [...filesIn(found, CLASS, 0), ...folders.flatMap((folder) => filesIn(folder, CLASS))]
     .sort()
     .map((onMachine) => {
       const name = posix.relative(found, onMachine);
