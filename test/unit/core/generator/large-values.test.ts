@@ -31,7 +31,10 @@ it('a long run writes ever fewer large values', () => {
 
 it('the cas that must succeed at the end of a run expects no large value', () => {
   const kinds = new Map([
-    ['write', { tries: 1, served: { f: 'write', key: 'large1', value: LABEL } }],
+    [
+      'write',
+      { tries: 1, served: { kind: 'ok' as const, timeUs: 0, process: 0, f: 'write', key: 'large1', value: LABEL } },
+    ],
     ['cas', { tries: 1, failed: { operation: { f: 'cas', key: 'k1', value: [1, 2] }, error: 'cas-mismatch' } }],
   ]);
   const [goal] = everyKind(kinds, { patience: () => false, electionUs: 1, knowsOperations: true });
