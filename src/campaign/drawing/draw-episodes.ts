@@ -114,7 +114,6 @@ export class EpisodeDrawer {
     // Healing a majority first would add a partition to each of many brief holds.
     if (this.run.heal && (mayStick === false || schedule.some(isHold))) return false;
     if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
-    if (schedule.some(({ options }) => Number(options.victim) > this.run.nodes)) return false;
     return !target.drawsSizes || this.run.nodes === Math.min(nodes, target.system.mostNodes ?? nodes);
   }
 

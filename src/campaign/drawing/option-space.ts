@@ -171,8 +171,8 @@ function rangeOf(field: z.ZodType): Range | undefined {
   if (Array.isArray(json.drawn)) {
     const values = json.drawn.map(String);
     // A default of 0 mostly means "no limit". A list with repetitions has its own odds.
-    const isLimit =
-      Number.isInteger(parsed.data) && parsed.data !== 0 && !json.unit && new Set(values).size === values.length;
+    const areWhole = [parsed.data, ...values.map(Number)].every(Number.isInteger);
+    const isLimit = areWhole && parsed.data !== 0 && !json.unit && new Set(values).size === values.length;
     return { kind: 'choice', values, isLimit };
   }
   const undrawn = (json.undrawn ?? []) as readonly unknown[];

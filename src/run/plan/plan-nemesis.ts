@@ -131,7 +131,7 @@ export function planNemesis(
   requireCue(nemesis, timing, place, abilities);
   const upgrade = planUpgrade(nemesis, options, place);
   requireStep(nemesis, options, timing);
-  if (!ifPossible) requireVictim(nemesis, timing, place);
+  if (!isImpossible) requireVictim(nemesis, timing, place);
   const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place);
   const mayBeFirst = (episode ?? 1) === 1 && !(cue ?? after ?? at);
   const beginsAtOnce = (mayBeFirst && nemesis.beginsAtOnce?.(options, abilities)) || undefined;
