@@ -37,7 +37,7 @@ import { HUNT_RULES } from './strategies/hunt/hunt-rules.js';
 import { REPEAT } from './strategies/prove-fix/conclude-proof.js';
 import type { Rules } from './strategy.js';
 import { addSigns } from './unusual/tally.js';
-import { MOST_VARIANTS } from './variants.js';
+import { joinedVariants } from './variants.js';
 
 interface ShardOnDisk {
   /** The results folder that holds the shard's campaign and its runs. */
@@ -174,7 +174,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     const known = failures.find((each) => sameFailure(each, seen));
     if (known && known.after !== seen.after) delete known.after;
     if (known?.awaitsShrinking && seen.story && !seen.awaitsShrinking) {
-      const { smallest, story, headline, gaveUp, unstored, keptOptions, keptTriggers } = seen;
+      const { smallest, story, headline, gaveUp, unstored, keptOptions, keptTriggers, closest } = seen;
       Object.assign(known, {
         smallest,
         story,
@@ -183,10 +183,11 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
         unstored,
         keptOptions,
         keptTriggers,
+        closest,
+        variants: joinedVariants(seen, known),
         awaitsShrinking: undefined,
       });
-    }
-    if (known && seen.variants) known.variants = [...(known.variants ?? []), ...seen.variants].slice(0, MOST_VARIANTS);
+    } else if (known) known.variants = joinedVariants(known, seen);
     if (known) addPlaces(known, seen.places);
     if (known) known.runs += seen.runs;
     else failures.push(seen);

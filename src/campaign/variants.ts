@@ -5,7 +5,7 @@ import { triggerOf } from '../results/verdict/triggers.js';
 
 // A lost write after a power failure must not hide one after a defragmentation. So a hunt stores a few runs for a failure.
 
-export const MOST_VARIANTS = 3;
+const MOST_VARIANTS = 3;
 
 /** A failure that has a stored run. */
 export type StoredFailure = Failure & Pick<FoundFailure, 'closest' | 'variants'>;
@@ -20,4 +20,14 @@ export function isNewVariant(seen: Sighting | undefined, stored: StoredFailure):
   const own = closestTo(seen);
   if (!seen || !own || !closest || variants.length >= MOST_VARIANTS || !sameFailure(stored, seen)) return false;
   return [stored, ...variants].every((each) => ![own, ...(seen.places ?? [])].some((name) => name === each.closest));
+}
+
+/** The variants of a failure that two shards have found. The run that the other shard shows for it may be one too. */
+export function joinedVariants(shown: FoundFailure, other: FoundFailure): FoundFailure['variants'] {
+  const { closest, smallest: { runId } = {} } = other;
+  const all = [...(shown.variants ?? []), ...(closest && runId ? [{ closest, runId }] : []), ...(other.variants ?? [])];
+  const distinct = all.filter((each, index) =>
+    [shown, ...all.slice(0, index)].every((earlier) => earlier.closest !== each.closest),
+  );
+  return distinct.length > 0 ? distinct.slice(0, MOST_VARIANTS) : undefined;
 }

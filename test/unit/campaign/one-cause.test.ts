@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readingOf, sightingsIn } from '../../../src/campaign/keeping.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { joinedVariants } from '../../../src/campaign/variants.js';
 import { AFTER_CRASH } from '../../../src/checkers/liveness/health.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
@@ -157,6 +158,18 @@ it('a hunt with episodes keeps another run of a failure, but only after another 
   expect(byCause(record).flatMap(describeVariants)).toEqual([
     { runId: 'run-3', text: 'Another run had LostWrite after cut. That may be a different bug.' },
   ]);
+});
+
+it('merged shards keep one run of a failure for each kind of fault', () => {
+  const found = (shard: number, closest: string, ...others: string[]) =>
+    ({
+      closest,
+      smallest: { runId: `${closest}-${shard}` },
+      variants: others.map((each) => ({ closest: each, runId: `${each}-${shard}` })),
+    }) as FoundFailure;
+  const joined = joinedVariants(found(1, 'kill', 'cut'), found(2, 'power', 'kill', 'cut', 'pause', 'stall'));
+  expect(joined?.map(({ runId }) => runId)).toEqual(['cut-1', 'power-2', 'pause-2']);
+  expect(joinedVariants(found(1, 'kill'), found(2, 'kill'))).toBeUndefined();
 });
 
 describe('the known failures that a hunt offers', () => {
