@@ -35,10 +35,11 @@ export function triggersIn(
   return matching && tallies.reduce((sum, { had }) => sum + Math.max(0, ...matching.map((sign) => had[sign] ?? 0)), 0);
 }
 
-/** In a campaign without episodes, each schedule counts as one. */
+/** The episodes of valid and invalid runs. In a campaign without episodes, each schedule counts as one. */
 export function episodesOf({ search, runs, tally = [] }: CampaignRecord): number {
-  const played = search?.episodes ?? runs.reduce((sum, { episodes = 0 }) => sum + episodes, 0);
-  return played || runsIn(tally) + (search?.laterSchedules ?? 0);
+  const isJudged = ({ verdict }: { readonly verdict: string }): boolean => verdict !== 'unknown';
+  const played = search?.episodes ?? runs.filter(isJudged).reduce((sum, { episodes = 0 }) => sum + episodes, 0);
+  return played || runsIn(tally, isJudged) + (search?.laterSchedules ?? 0);
 }
 
 /** "37 s (2)" for a report after 37 s and two runs with the trigger. */

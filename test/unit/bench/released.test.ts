@@ -8,7 +8,7 @@ import type { CampaignRecord } from '../../../src/results/store/campaign-record.
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { Bug } from '../../bench/released/bug.js';
 import { choose } from '../../bench/released/choice.js';
-import { describeTotal, scoreOf, triggersIn } from '../../bench/released/score.js';
+import { describeTotal, episodesOf, scoreOf, triggersIn } from '../../bench/released/score.js';
 import { wasLogged } from '../../bench/released/violations.js';
 import { quickAssay } from '../../support/quick-assay.js';
 
@@ -104,4 +104,10 @@ describe('the score of a released bug', () => {
     expect(triggersIn(record, { trigger: { line: /received/ } })).toBe(0);
     expect(triggersIn(record, {})).toBeUndefined();
   });
+});
+
+it('unknown runs add nothing to the episodes of a campaign', () => {
+  const rows = ['valid', 'invalid', 'unknown'].map((verdict) => ({ verdict, episodes: 8, runs: 3 }));
+  expect(episodesOf({ runs: rows } as unknown as CampaignRecord)).toBe(16);
+  expect(episodesOf({ runs: [], tally: rows } as unknown as CampaignRecord)).toBe(6);
 });
