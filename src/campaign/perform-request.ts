@@ -124,7 +124,8 @@ async function performOnce(
     functions.onFunctions?.(view, firstFaultUs);
     signs.onFunctions(view);
   };
-  const onEpisodeEnd: RunEnvironment['onEpisodeEnd'] = (timeUs, faults) => {
+  const onEpisodeEnd: RunEnvironment['onEpisodeEnd'] = (timeUs, faults, systemCalls) => {
+    episodes?.addBoundary(timeUs, systemCalls);
     signs.onEpisodeEnd(timeUs, faults);
     cameTrue?.onEpisodeEnd(timeUs);
   };
@@ -139,7 +140,7 @@ async function performOnce(
     onFunctions: observes === 'course' ? observer?.onFunctions : onFunctions,
     onLog: signs.onLog,
     onEpisodeEnd,
-    onEpisodeBoundary: episodes?.onEpisodeBoundary,
+    onEpisodesBegin: episodes?.addBoundary,
     onRestartTime: stopwatch.countRestart,
     catalogue,
     needsOnlyVerdict,

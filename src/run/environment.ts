@@ -34,10 +34,10 @@ interface RunObservers {
   readonly onDraw: (draw: Draw) => void;
   /** Receives the machine's lag and the events of the last phase. */
   readonly onLivenessEvent: (event: LivenessEvent) => void;
-  /** Called before the first episode and after each, with the nodes' system calls so far. */
-  readonly onEpisodeBoundary: (timeUs: Micros, systemCalls: number) => void;
-  /** Called when the cluster has recovered from an episode and its audit, with the faults so far. */
-  readonly onEpisodeEnd: (timeUs: Micros, faults: RunRecord['counts']['faults']) => void;
+  /** Called before the first episode, with the nodes' system calls so far. */
+  readonly onEpisodesBegin: (timeUs: Micros, systemCalls: number) => void;
+  /** Called when the cluster has recovered from an episode and its audit, with the faults and system calls so far. */
+  readonly onEpisodeEnd: (timeUs: Micros, faults: RunRecord['counts']['faults'], systemCalls: number) => void;
 }
 
 /** How much a run does and keeps. Each switch is off by default. */

@@ -52,7 +52,7 @@ export type Need =
   | 'messages'
   /** Such a program is a server, whose runs have episodes. */
   | 'episodes'
-  /** No run has shown that Assay cannot see the functions of that server. */
+  /** Assay sees the functions of that server, and so can pause threads at them. */
   | 'functions'
   /** The nodes are calibrated servers in real time. */
   | 'servers'

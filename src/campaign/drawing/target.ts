@@ -39,7 +39,7 @@ export class Target {
   readonly hasOwnSpecification: boolean;
   scale: Scale;
   timing: Calibration | undefined;
-  /** False once a run has shown that Assay sees no function of the program, as in Java. */
+  /** Whether Assay sees functions of the program. That is assumed until a run shows otherwise. */
   showsFunctions = true;
   private areCrashesLimited: boolean | undefined;
 

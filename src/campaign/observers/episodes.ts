@@ -38,7 +38,7 @@ export class EpisodesObserver {
     if (event.kind === 'invoke') this.operations++;
   };
 
-  readonly onEpisodeBoundary = (timeUs: Micros, systemCalls: number): void => {
+  readonly addBoundary = (timeUs: Micros, systemCalls: number): void => {
     this.boundaries.push({ timeUs, work: this.workWith(systemCalls), wallMs: performance.now() - this.beganMs });
   };
 

@@ -290,8 +290,12 @@ export function sequencesIn({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
   return episodesIn({ nemeses }) + sequences.length;
 }
 
-export function episodesIn({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
-  return new Set(nemeses.map(episodeOf).filter((episode) => episode > 0)).size;
+export function episodesIn(run: Pick<RunOptions, 'nemeses'>): number {
+  return episodeNumbers(run).length;
+}
+
+export function episodeNumbers({ nemeses }: Pick<RunOptions, 'nemeses'>): number[] {
+  return [...new Set(nemeses.map(episodeOf))].filter((episode) => episode > 0);
 }
 
 /** 0 for a nemesis that plays outside episodes. */

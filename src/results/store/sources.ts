@@ -25,6 +25,8 @@ export const sourcesSchema = z.object({
   bySource: z.record(z.string(), sourceTallySchema),
   /** How many episodes have had each scenario, and each part of one. */
   tried: z.record(z.string(), natural),
+  /** How many of a scenario's episodes were in runs with the verdict unknown. Reports do not count them as tried. */
+  inconclusive: z.record(z.string(), natural).optional(),
   /** The confirmed faults of each kind that the cluster can have. */
   faults: z.record(z.string(), natural),
   /** Hashes of the functions and kinds of log line that have been reached. */
@@ -59,6 +61,7 @@ export function sumOfSources(parts: readonly (SourcesPart | undefined)[]): Sourc
   return {
     bySource,
     tried: sumByName(parts.map((part) => part?.tried)),
+    inconclusive: sumByName(parts.map((part) => part?.inconclusive)),
     faults: sumByName(parts.map((part) => part?.faults)),
     reached: unionOf(parts.map((part) => part?.reached)),
     startCost: parts.find((part) => part?.startCost !== undefined)?.startCost,

@@ -2,11 +2,11 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { neverTried as withoutCrash } from '../store/file-operations.js';
-import { CRASH_SOURCE, type SourceTally } from '../store/sources.js';
+import { CRASH_SOURCE, type Sources, type SourceTally } from '../store/sources.js';
 
 export interface SourceRow extends Omit<SourceTally, 'work' | 'scenarios'> {
   readonly name: string;
-  /** Its scenarios that no episode had. */
+  /** Its scenarios that no valid or invalid run had. */
   readonly neverTried: string[];
 }
 
@@ -16,7 +16,7 @@ export function sourceRows({ sources, fileOperations }: CampaignRecord): SourceR
     sources &&
     Object.entries(sources.bySource)
       .map(([name, { episodes, wallMs, newCoverage, finds, scenarios }]) => {
-        const neverTried = scenarios.filter((scenario) => !sources.tried[scenario]);
+        const neverTried = untriedAmong(scenarios, sources);
         if (name === CRASH_SOURCE) neverTried.push(...withoutCrash(fileOperations));
         return { name, episodes, wallMs, newCoverage, finds, neverTried };
       })
@@ -39,18 +39,14 @@ export function describeSource({ name, episodes, wallMs, newCoverage, finds, nev
 /** What a longer campaign would add. Undefined if it has had every kind of fault and every scenario. */
 export function describeNeverTried({ sources, search, fileOperations = {} }: CampaignRecord): string | undefined {
   if (!sources) return undefined;
-  const { faults, tried, bySource } = sources;
+  const { faults, bySource } = sources;
   // A resumed hunt of an older version has had faults that no source has counted.
   const kinds = Object.keys(faults).filter((kind) => !faults[kind] && !search?.faultKinds?.[kind]);
   const scenarios = Object.values(bySource).flatMap((source) => source.scenarios);
   const part = (some: readonly string[], all: readonly string[], noun: string): string[] =>
     some.length > 0 ? [`${grouped(some.length)} of ${count(all.length, noun)}`] : [];
   const untried = [
-    ...part(
-      scenarios.filter((name) => !tried[name]),
-      scenarios,
-      'further scenario',
-    ),
+    ...part(untriedAmong(scenarios, sources), scenarios, 'further scenario'),
     ...part(withoutCrash(fileOperations), Object.keys(fileOperations), 'file operation').map(
       (text) => `a crash at ${text}`,
     ),
@@ -60,4 +56,8 @@ export function describeNeverTried({ sources, search, fileOperations = {} }: Cam
     ...(kinds.length > 0 ? [`No fault of these kinds took effect: ${kinds.join(', ')}.`] : []),
   ];
   return sentences.join(' ') || undefined;
+}
+
+function untriedAmong(scenarios: readonly string[], { tried, inconclusive = {} }: Sources): string[] {
+  return scenarios.filter((name) => (tried[name] ?? 0) <= (inconclusive[name] ?? 0));
 }

@@ -123,8 +123,7 @@ function playEpisodes(
 ): Promise<void> {
   const { run, cluster, clock, injector, poller } = testbed;
   const { plan, environment, signal } = run;
-  const onBoundary = (): void =>
-    environment.onEpisodeBoundary?.(clock.nowUs(), Number.parseInt(cluster.systemCalls?.() ?? '0', 10));
+  const systemCalls = (): number => Number.parseInt(cluster.systemCalls?.() ?? '0', 10);
   const isWithinLimits = episodeLimit(run.cutOff.limits.episodes);
   const hasLeader = poller.leader() !== undefined;
   const episodes = new Episodes(plan.nemeses, {
@@ -140,11 +139,10 @@ function playEpisodes(
         ? testbed.restarts.untilDone().then(() => untilCaughtUp(testbed))
         : untilCaughtUp(testbed),
     addOperation: () => faultLoad?.add(1),
-    onReady: onBoundary,
+    onReady: () => environment.onEpisodesBegin?.(clock.nowUs(), systemCalls()),
     mayGoOn: () => {
-      onBoundary();
       testbed.restarts?.onEpisodeEnd();
-      environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults));
+      environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults), systemCalls());
       if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
       if (plan.options.awaitsCatchUp && run.liveness.catchUp?.underLoad?.anomalies.length) return false;
       return !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits();

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
@@ -15,6 +17,7 @@ import { campaignJunit } from '../../../src/results/report/junit.js';
 import { type CampaignRecord, LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { RunFolder } from '../../../src/results/store/results.js';
 import { episodesIn, type RunRecord } from '../../../src/results/store/run-record.js';
+import type { SourceRow } from '../../../src/results/words/describe-sources.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { type Ending, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
@@ -89,6 +92,17 @@ describe('a certification of a server in the simulator', () => {
     expect(requests.filter(({ options }) => episodesIn(options) > 0).every(({ options }) => options.audits)).toBe(true);
     const wide = await certified({ width: 4 });
     expect(wide.requests.map(({ options }) => options)).toEqual(requests.map(({ options }) => options));
+  });
+
+  it('says in each form of its certificate where the episodes came from, and what was never tried', async () => {
+    const { record, folder } = await certified();
+    const read = (ending: string) => readFileSync(join(folder, `certificate.${ending}`), 'utf8');
+    const rows: SourceRow[] = JSON.parse(read('json')).sources;
+    expect(rows.reduce((sum, { episodes }) => sum + episodes, 0)).toBeGreaterThanOrEqual(episodesOf(record));
+    const [untried] = rows.find(({ name }) => name === 'faults-in-states')?.neverTried ?? [];
+    expect(read('html')).toContain(`<li>${untried}`);
+    for (const name of ['standard-scenarios', 'missing-evidence'])
+      expect(read('txt')).toMatch(RegExp(`${name}: \\d+ episodes`));
   });
 
   inTurn(it)('meets each classic, kind of fault and workload before it repeats any', async () => {

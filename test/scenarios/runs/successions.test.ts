@@ -113,6 +113,18 @@ it('a step targets the node with its number, and may last until the following fa
   });
 });
 
+it.each([{ after: 'heal' }, { after: 'election' }, { after: 'leader' }, { until: 'previous' }, { victim: '2' }])(
+  'a step with until=fault ends even if the following one has %o',
+  async (waits) => {
+    const next = killOf('3', 'fault');
+    const { record } = await played(
+      run([[killOf('2', 'fault'), { ...next, options: { ...next.options, ...waits } }], [CUT]]),
+    );
+    expect(record.verdict).not.toBe('invalid');
+    expect(record.counts.faults.cut?.confirmed).toBe(1);
+  },
+);
+
 it('a victim must be one of the nodes, and needs a scenario', async () => {
   await expect(played(run([[killOf('4', 'none')]]))).rejects.toThrow('victim=4, but the cluster has only 3 nodes');
   const nemeses = [{ name: 'kill', options: { victim: '2' } }];

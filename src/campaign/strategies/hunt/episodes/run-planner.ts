@@ -1,6 +1,6 @@
 import type { Workload } from '../../../../core/contracts/workload.js';
 import { Random } from '../../../../core/kernel/random.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
+import { episodeNumbers, type RunOptions } from '../../../../results/store/run-record.js';
 import type { Sources } from '../../../../results/store/sources.js';
 import { drawAuditCrash } from '../../../drawing/audits.js';
 import {
@@ -16,13 +16,13 @@ import { type Outline, wishesOf } from '../../../drawing/fresh-run.js';
 import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
 import { type Counted, namesOf, type Source, type SourceContext } from './source.js';
 import { sourcesFor } from './sources.js';
-import { episodeNumbers, type Origin, tallyPlanned, usualWork } from './tally.js';
+import { type Origin, tallyPlanned, usualWork } from './tally.js';
 
 /** Of each five runs, these have another workload than the main one. */
 const OTHER_WORKLOAD = [false, true, false, false, true];
 
-/** The most of the runs that sources get to themselves. One that begins late is far behind, and would get all for long. */
-const WHOLE_RUNS = 0.6;
+/** The chance that a due source may take a whole run. Without this limit, one that is far behind would take many in a row. */
+const WHOLE_RUN_CHANCE = 0.6;
 
 /** The name under which the runs with episodes of several sources are counted. */
 const MIXED_RUNS = 'mixed runs';
@@ -42,7 +42,8 @@ interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
 
 /** The plan of a run whose episodes all come from one source. */
 export function planOf(source: string, run: RunOptions, name?: string): Plan {
-  return { run, origins: episodeNumbers(run).map((_, place) => ({ source, name: place === 0 ? name : undefined })) };
+  const later = episodeNumbers(run).slice(1);
+  return { run, origins: [{ source, name }, ...later.map(() => ({ source }))] };
 }
 
 /**
@@ -78,7 +79,7 @@ export class RunPlanner {
 
   /** Undefined if no source has anything for the cluster. */
   async plan(): Promise<Plan | undefined> {
-    const mayBeWhole = this.random.chance(WHOLE_RUNS);
+    const mayBeWhole = this.random.chance(WHOLE_RUN_CHANCE);
     for (const source of this.dueSources()) {
       const whole = mayBeWhole && (await this.wholeRunOf(source));
       if (whole) return whole;
@@ -91,7 +92,7 @@ export class RunPlanner {
     return episodes.length > 0 ? { run, origins: episodes } : undefined;
   }
 
-  /** The one that would have had least of its share in the middle of its next episode comes first. */
+  /** Sorts the sources by their work per share. Half an episode is added, so that large shares come first at the start. */
   private dueSources(): Source[] {
     const { sources, given, random } = this;
     const used = ({ name, share, headStart = 0 }: Source): number =>

@@ -1,4 +1,4 @@
-import { episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
+import { episodeNumbers } from '../../../../results/store/run-record.js';
 import { type Sources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
 import type { RunSummary } from '../../../run-summary.js';
 import { type Counted, namesOf } from './source.js';
@@ -11,23 +11,18 @@ export interface Origin extends Counted {
 /** Beyond this many, a program's log lines must be random, and guide nothing. */
 const MOST_REACHED = 50_000;
 
-/** The numbers of the run's episodes. A run without any counts as one. */
-export function episodeNumbers({ nemeses }: RunOptions): number[] {
-  const numbers = [...new Set(nemeses.map(episodeOf))].filter((number) => number > 0);
-  return numbers.length > 0 ? numbers : [1];
-}
-
-/** Adds a finished run to the tally. Also returns its episodes that reached new coverage. */
+/** Adds a finished run to the tally, as one episode if it has none. Also returns the episodes that reached new coverage. */
 export function tallyRun(
   before: Sources | undefined,
-  { options, yields, counts, stoppedBy }: RunSummary,
+  { options, yields, counts, stoppedBy, verdict }: RunSummary,
   originOf: (episode: number) => Origin,
 ): { sources: Sources; novel: { episode: number; points: number }[] } {
   const reached = new Set(before?.reached);
   const found = Object.values(before?.bySource ?? {}).flatMap(({ finds }) => finds);
   const newAmong = (points: readonly number[] = []): number[] =>
     reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
-  const episodes = episodeNumbers(options).map((episode, place) => {
+  const numbers = episodeNumbers(options);
+  const episodes = (numbers.length > 0 ? numbers : [1]).map((episode, place) => {
     const { work = 0, wallMs = 0, failures = [], reached: all } = yields?.episodes[place] ?? {};
     const { source, name, parts = [] } = originOf(episode);
     const points = newAmong(all);
@@ -37,8 +32,9 @@ export function tallyRun(
       bySource: {
         [source]: { episodes: 1, work: work || usualWork(before), wallMs, newCoverage: points.length, finds },
       },
-      // A report must not claim the scenarios of a run that was never judged in full.
+      // The scenarios of a stopped run stay due. Those of other unknown runs do not, because they may always end so.
       tried: triedOnce({ name: stoppedBy ? undefined : name, parts }),
+      inconclusive: verdict === 'unknown' && !stoppedBy ? triedOnce({ name }) : {},
       reached: points,
     };
     // A variation of a failing episode would find the same failure again.

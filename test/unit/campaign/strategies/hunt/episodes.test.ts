@@ -2,11 +2,11 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { notPerformed, type RunSummary } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
-import { episodeNumbers, tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
+import { tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
-import { episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
+import { episodeNumbers, episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
 import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -42,7 +42,7 @@ async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ..
   const runs: RunOptions[] = [];
   const perform = (_: number, { number = 0, options: run, measures }: RunRequest) => {
     runs[number - 1] = run;
-    const episodes = episodeNumbers(run).map((episode) => ({
+    const episodes = (episodesIn(run) > 0 ? episodeNumbers(run) : [1]).map((episode) => ({
       work: episodeIn(run, episode).some(({ name }) => name === 'membership') ? 500 : 100,
       wallMs: 1000,
       reached: number >= 2 && episode === 3 ? [7, 8] : [],
@@ -139,6 +139,14 @@ describe('the sources of episodes', () => {
     expect(Object.keys(tried)).toEqual(['part']);
   });
 
+  it('claim no scenario of an unknown run, but go on to the others', async () => {
+    const { record, bySource } = await hunted({ runs: 4, observed: { verdict: 'unknown' } });
+    const { scenarios = [] } = bySource['compound-faults'] ?? {};
+    expect(scenarios.filter((name) => record.sources?.tried[name])).not.toEqual([]);
+    expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual(scenarios);
+    expect(describeHunted(record).join()).toMatch(/Never tried: (\d+) of \1 /);
+  });
+
   it('spend no time on pauses at functions that Assay cannot see', async () => {
     expect(long.bySource['thread-pauses']?.episodes).toBeGreaterThan(0);
     expect((await hunted({ runs: 5, observed: { showsFunctions: false } })).bySource).not.toHaveProperty(
@@ -157,7 +165,7 @@ describe('the sources of episodes', () => {
       Object.values(bySource).reduce((sum, { episodes }) => sum + episodes, 0);
     const { sources: _, ...older } = long.record;
     const resumed = await hunted({ runs: 1, earlier: long.record });
-    expect(total(resumed) - total(long)).toBe(episodeNumbers(resumed.runs[40] as RunOptions).length);
+    expect(total(resumed) - total(long)).toBe(episodesIn(resumed.runs[40] as RunOptions) || 1);
     expect(total(await hunted({ runs: 2, earlier: older }))).toBeGreaterThan(6);
   });
 
