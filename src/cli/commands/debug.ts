@@ -51,7 +51,7 @@ export function addDebug(program: Command, session: Session): void {
       integerFlag('nth', 'with --at function: or --at log:, stop at the nth match (default: 1)', { min: 1, max: 1e9 }),
     )
     .option('--pcap <file>', 'write the network traffic up to the stop into this file, for Wireshark')
-    .option('--stacks', "print the stacks of the program's threads and goroutines (the default)")
+    .option('--stacks', "print the stacks of the program's threads, goroutines and tasks (the default)")
     .option('--all-stacks', 'print all stacks in full, including the frames of the runtime')
     .option('--core [folder]', "write a core dump of each node's program, for gdb or Delve (default folder: .)")
     .option(

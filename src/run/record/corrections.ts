@@ -294,6 +294,13 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: REVISION_18,
+    what: 'which functions and locks of Rust count, and where an inlined `async fn` begins',
+    affects: ({ options }) =>
+      options.nemeses.some(({ options: own }) => own.at !== undefined) ||
+      (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
+  },
+  {
+    revision: REVISION_18,
     what: 'how a JVM starts, if a node runs one',
     affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision18(options),
   },

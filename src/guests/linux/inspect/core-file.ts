@@ -55,6 +55,16 @@ export function writeCore(program: Program, path: string): void {
   }
 }
 
+/** The heaps and stacks of a process, in pieces, without the pages that it has never touched. */
+export function* writtenMemory(program: Program): Generator<{ readonly from: number; readonly bytes: Buffer }> {
+  const pageBytes = pageBytesOf(program);
+  const mappings = program.mappings.filter(({ rights, path }) => rights.startsWith('rw') && !path.startsWith('/'));
+  for (const part of mappings.flatMap((mapping) => partsOf(program, mapping, pageBytes))) {
+    for (let from = part.from, to = from + part.kept; from < to; from += CHUNK_BYTES)
+      yield { from, bytes: program.inspector.memory(program.id, from, Math.min(CHUNK_BYTES, to - from)) };
+  }
+}
+
 function partsOf(program: Program, mapping: Mapping, pageBytes: number): Part[] {
   const { from, to, rights, path, offset, onMachine } = mapping;
   const whole = (kept: number): Part[] => [{ from, to, rights, kept }];

@@ -23,6 +23,13 @@ export class Cursor {
     }
   }
 
+  /** The same with a sign. */
+  signed(): number {
+    const [from, value] = [this.at, this.varying()];
+    const bound = 128 ** (this.at - from);
+    return value < bound / 2 ? value : value - bound;
+  }
+
   text(): string {
     const text = textAt(this.bytes, this.at);
     this.at = this.bytes.indexOf(0, this.at) + 1 || this.bytes.length + 1;

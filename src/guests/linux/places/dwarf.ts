@@ -1,51 +1,22 @@
 // Reads from DWARF where functions are declared, and where they are inlined.
 import { type Body, type Compiled, type Inlined, isInside, type Range } from './body.js';
 import { Cursor } from './cursor.js';
-import { IMPLICIT_FORM, readForm, type Sections, sectionsOf, Unit, type Value } from './dwarf-values.js';
+import { type Abbreviation, AT, type Attributes, beginUnit, rangesOf, TAG, unitsIn } from './dwarf-units.js';
+import { readForm, type Sections, sectionsOf, type Unit, type Value } from './dwarf-values.js';
 import type { Elf } from './elf.js';
 
-const TAG = { inlined: 0x1d, subprogram: 0x2e, namespace: 0x39 } as const;
 /** A namespace, class, structure or union. */
 const SCOPE_TAGS: readonly number[] = [TAG.namespace, 0x02, 0x13, 0x17];
-const AT = {
-  name: 0x03,
-  lines: 0x10,
-  low: 0x11,
-  high: 0x12,
-  home: 0x1b,
-  origin: 0x31,
-  file: 0x3a,
-  line: 0x3b,
-  specification: 0x47,
-  ranges: 0x55,
-  linkageName: 0x6e,
-  texts: 0x72,
-  addresses: 0x73,
-  rangeLists: 0x74,
-  olderSplitName: 0x2130,
-  callFile: 0x58,
-} as const;
-/** The types of unit that describe code in this file. */
-const UNIT_TYPES: readonly number[] = [1, 3];
-const SKELETON_UNIT = 4;
 
 /** More would take many seconds in each thread. */
 const MOST_BYTES = 128 * 2 ** 20;
 const MOST_REFERENCES = 4;
 
-interface Abbreviation {
-  readonly tag: number;
-  readonly hasChildren: boolean;
-  readonly fields: readonly { readonly attribute: number; readonly form: number; readonly implicit: number }[];
-}
-
 /** A unit, a scope, a subprogram or an inlined call. */
-interface Entry {
+interface Entry extends Attributes {
   readonly tag: number;
   /** The scope, subprogram or call that it lies in. */
   readonly parent: Entry | undefined;
-  readonly unit: Unit;
-  readonly values: ReadonlyMap<number, Value>;
   readonly calls: Entry[];
   /** The number of the file in which it makes a call that is inlined. */
   callsFrom?: number | undefined;
@@ -111,12 +82,6 @@ function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>): Body | undefined
   return { ...declared(entry, all, ranges), address: first[0], size: first[1] - first[0], ...(isWhole && { inlined }) };
 }
 
-function rangesOf({ unit, values }: Entry): Range[] {
-  const [list, low, high] = [values.get(AT.ranges), unit.address(values.get(AT.low)), values.get(AT.high)];
-  const whole: Range[] = low !== undefined && high ? [[low, unit.address(high) ?? low + high.number]] : [];
-  return (list ? unit.ranges(list) : whole).filter(([from, to]) => from < to);
-}
-
 /** An entry refers to the function that it is an instance of, and that to its declaration. */
 function declared(first: Entry, all: ReadonlyMap<number, Entry>, ranges: readonly Range[]): Compiled {
   const chain = [first];
@@ -161,19 +126,13 @@ function readUnits(sections: Sections): { subprograms: Map<number, Entry>; range
   const subprograms = new Map<number, Entry>();
   const ranges: Range[][] = [];
   let isSplit = false;
-  for (let offset = 0, end = 0; offset < sections.info.length; offset = end) {
-    const cursor = new Cursor(sections.info, offset);
-    end = cursor.fixed(4) + cursor.at;
-    const version = cursor.fixed(2);
-    const type = version >= 5 ? cursor.fixed(2) & 0xff : undefined;
-    isSplit ||= type === SKELETON_UNIT;
-    if (type !== undefined && !UNIT_TYPES.includes(type)) continue;
-    const abbreviations = readAbbreviations(new Cursor(sections.abbrev, cursor.fixed(4)));
-    if (version < 5) cursor.skip(1);
-    const unit = new Unit(sections, offset, version);
+  for (const { unit, abbreviations, from, to, isSkeleton } of unitsIn(sections)) {
+    isSplit ||= isSkeleton;
+    if (isSkeleton) continue;
+    const cursor = new Cursor(sections.info, from);
     /** For each open entry, the scope, subprogram or call that it lies in. */
     const hosts: (Entry | undefined)[] = [];
-    for (let isFirst = true; cursor.at < end; isFirst = false) {
+    for (let isFirst = true; cursor.at < to; isFirst = false) {
       const { at } = cursor;
       const code = cursor.varying();
       if (code === 0) {
@@ -206,26 +165,4 @@ function addCall(call: Entry): void {
   if (host) host.callsFrom ??= call.values.get(AT.callFile)?.number;
   while (host && host.tag !== TAG.subprogram) host = host.parent;
   host?.calls.push(call);
-}
-
-function beginUnit({ unit, values }: Entry): void {
-  const number = (attribute: number): number => values.get(attribute)?.number ?? 0;
-  unit.bases = { texts: number(AT.texts), addresses: number(AT.addresses), ranges: number(AT.rangeLists), code: 0 };
-  unit.bases.code = unit.address(values.get(AT.low)) ?? 0;
-  if (values.has(AT.lines)) unit.readFiles(number(AT.lines), unit.text(values.get(AT.home)) ?? '');
-}
-
-function readAbbreviations(cursor: Cursor): Map<number, Abbreviation> {
-  const all = new Map<number, Abbreviation>();
-  for (let code = cursor.varying(); code !== 0; code = cursor.varying()) {
-    const [tag, children] = [cursor.varying(), cursor.fixed(1)];
-    const fields: Abbreviation['fields'][number][] = [];
-    for (;;) {
-      const [attribute, form] = [cursor.varying(), cursor.varying()];
-      if (attribute === 0) break;
-      fields.push({ attribute, form, implicit: form === IMPLICIT_FORM ? cursor.varying() : 0 });
-    }
-    all.set(code, { tag, hasChildren: children === 1, fields });
-  }
-  return all;
 }

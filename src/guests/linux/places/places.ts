@@ -32,7 +32,7 @@ export interface Site {
   readonly begins: string[];
   /** The functions that it is a part of. */
   readonly within: string[];
-  /** The functions that are inlined into the one that begins here. */
+  /** The functions that may have run if this has, such as those inlined into the one that begins here. */
   readonly hosts: string[];
 }
 
@@ -255,7 +255,9 @@ function collect(
       if (!entries || size <= TINY.inlined) mark(host.address, 'hosts', name);
       const begins = entries?.() ?? call.addresses.slice(0, 1);
       for (const address of begins) mark(address, 'begins', name);
-      for (const address of call.addresses) if (!begins.includes(address)) mark(address, 'within', name);
+      // Where the entries are known, an instruction that runs without them was probably moved out of the function.
+      for (const address of call.addresses)
+        if (!begins.includes(address)) mark(address, entries ? 'hosts' : 'within', name);
       // A whole task may be inlined into its executor, whose locks do not count.
       if (polls)
         markLocks(

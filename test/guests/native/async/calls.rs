@@ -90,5 +90,9 @@ impl Wake for Delay {
 fn main() {
     let waker = Arc::new(Delay(0)).into();
     let mut task = pin!(serve(Store("store".into())));
-    while task.as_mut().poll(&mut Context::from_waker(&waker)).is_pending() {}
+    while task
+        .as_mut()
+        .poll(&mut Context::from_waker(&waker))
+        .is_pending()
+    {}
 }

@@ -1,9 +1,10 @@
-import { existsSync, mkdtempSync, statSync, symlinkSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { cpSync, existsSync, mkdtempSync, statSync, symlinkSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { findInPath } from '../../../../src/backends/process/command.js';
 import type { Program } from '../../../../src/core/contracts/program.js';
+import { cacheFolder } from '../../../../src/core/modules/cache-folder.js';
 import { type Core, dumpCore } from '../../../../src/guests/linux/inspect/core.js';
 import type { Inspector } from '../../../../src/guests/linux/inspect/inspector.js';
 import { type Program as Process, programsOf } from '../../../../src/guests/linux/inspect/programs.js';
@@ -14,9 +15,11 @@ import { compileTo } from '../../../support/compile.js';
 import { buildInspected, inspect, lineOf } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { nightly } from '../../../support/nightly.js';
+import { lacksCargo, lacksPackages } from '../../../support/requirements.js';
 import { inTurn } from '../../../support/turns.js';
 
 const SOURCES = 'native/inspected';
+const LACKS_TOKIO = lacksPackages() || (await lacksCargo());
 
 type When = number | ((stop: Stop) => boolean);
 const atDeath: When = (stop) => stop.kind === 'dies' && stop.isOfFirst;
@@ -51,7 +54,7 @@ function stacksOf(program: Program, when: When, all = false): Promise<string> {
 
 /** A frame at the line of a source that ends with `line of LABEL`. */
 const framesIn = (source: string) => (name: string, label: string) =>
-  `${name} ${source.replace('go/', '')}:${lineOf(source, label)}`;
+  `${name} ${basename(source)}:${lineOf(source, label)}`;
 
 describe.skipIf(await lacksSupervisor())('a stopped program', () => {
   const folder = buildFolder();
@@ -144,6 +147,53 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       const file = await compileTo(join(folder, 'panicker'), { compiler: 'rustc', args, folder: SOURCES });
       const text = await stacksOf({ file, args: [] }, atLog('panicked'));
       expect(text).toContain(`panic_bounds_check\n${at('panicker::entry_at', 'at')}\n${at('panicker::main', 'main')}`);
+    });
+  });
+
+  describe.skipIf(LACKS_TOKIO)('in Rust with tokio', { timeout: 600_000 }, () => {
+    const at = (name: string): string => framesIn('tasks/src/main.rs')(`tasks::${name}`, name.replace(/.*::/, ''));
+    const build = async (flags: string): Promise<string> => {
+      const [target, file] = [join(cacheFolder(), 'test-guests/cargo'), join(folder, `tasks${flags}`)];
+      const args = ['rustc', '--locked', '--target-dir', target, '--', ...flags.split(' ')];
+      await execa('cargo', args, { cwd: resolve('test/guests', SOURCES, 'tasks'), env: { CARGO_INCREMENTAL: '0' } });
+      cpSync(join(target, 'debug/tasks'), file);
+      return file;
+    };
+
+    inTurn(it).each(['-Copt-level=0', '-Copt-level=3'])(
+      'shows where each task waits, and none that has ended: %s',
+      async (flags) => {
+        const file = await build(flags);
+        for (const args of [[], ['one-thread']]) {
+          const text = await stacksOf({ file, args }, 50);
+          const tasks = text
+            .trim()
+            .split('\n\n')
+            .filter((stack) => /^\S+ (each )?task /.test(stack));
+          const chosen = `select!\n${at('choose')}`;
+          const received = `tokio::sync::oneshot::Receiver\n${at('receive')}`;
+          expect(tasks.map((stack) => stack.replace(/task \d+/, 'task N'))).toEqual([
+            `n1×3: each task waits\ntokio::sync::mutex::Mutex<…>::lock\n${at('Store::save')}\n${at('work')}`,
+            ...(process.arch === 'x64'
+              ? [`n1: task "block_on" waits\ncore::future::pending::Pending\n${at('serve')}`]
+              : []),
+            `n1: task N waits\n${received}\ntokio::time::timeout::Timeout\n${at('call')}`,
+            `n1: task N waits, in branch 1 of 2\ntokio::time::sleep::Sleep\n${at('tick')}\n${chosen}`,
+            `n1: task N waits, in branch 2 of 2\n${received}\n${chosen}`,
+          ]);
+        }
+      },
+    );
+
+    inTurn(it)('says which line of Cargo.toml it needs, and until then names what was spawned', async () => {
+      const file = await build('-Cdebuginfo=1');
+      const advice = /cannot tell where .*tasks wait.*`debug = true`.*Cargo\.toml/;
+      const text = await stacksOf({ file, args: [] }, 50);
+      expect(text).toContain('n1×3: each task waits\ntasks::work\n');
+      expect(text).not.toContain('tasks::gone');
+      expect(text).toMatch(advice);
+      await execa('strip', ['-o', `${file}-bare`, file]);
+      expect(await stacksOf({ file: `${file}-bare`, args: [] }, 50)).toMatch(advice);
     });
   });
 

@@ -4,6 +4,8 @@ import { type GoFile, goFileOf, goStacks } from './goroutines.js';
 import { canDumpJava, javaStacks } from './java.js';
 import { fatalErrorOf, pythonStacks } from './python.js';
 import { type Stack, type Stacks, stackOfThread } from './stack.js';
+import { tokioStacks } from './tokio/tasks.js';
+import { type TokioFile, tokioFileOf } from './tokio/tokio-file.js';
 import { nativeStacks } from './unwound.js';
 
 export interface Choice {
@@ -16,6 +18,7 @@ export interface Choice {
 /** Reads the stacks of nodes, in the way that suits each process. */
 export class StackReader {
   private readonly goFiles = new Map<string | undefined, GoFile | undefined>();
+  private readonly tokioFiles = new Map<string | undefined, TokioFile | undefined>();
 
   constructor(private readonly choice: Choice) {}
 
@@ -26,7 +29,7 @@ export class StackReader {
     const found = programs.map((program, at) => (dumps[at] ? crashOf(program) : this.undumped(program)));
     found.push(...dumps.flatMap((dump, at) => (dump ? orThreads(programs[at] as Program, dump()) : [])));
     if (dumps.some(Boolean)) inspector.native.supervisor.wire.send('leave');
-    return { stacks: found.flatMap(({ stacks }) => stacks), notes: found.flatMap(({ notes }) => notes) };
+    return joined(found);
   }
 
   private undumped(program: Program): Stacks {
@@ -36,12 +39,23 @@ export class StackReader {
     const goFile = this.goFiles.get(path);
     if (goFile) return goStacks(program, goFile);
     const { stacks, notes } = nativeStacks(program, threads);
-    if (language === undefined) return { stacks, notes };
+    if (language === undefined) return joined([{ stacks, notes }, ...this.tasksOf(program)]);
     const why = dumpOf(program)
       ? 'Assay did not ask the language runtime for a stack dump, because that would end the replay. To get that dump, use --stacks without --gdb and --exec.'
       : "The runtime cannot print your program's frames here.";
     return { stacks, notes: [...notes, `These frames belong to the ${language} runtime, not to your code. ${why}`] };
   }
+
+  private tasksOf(program: Program): Stacks[] {
+    const path = program.executable?.onMachine;
+    if (!this.tokioFiles.has(path)) this.tokioFiles.set(path, tokioFileOf(program));
+    const file = this.tokioFiles.get(path);
+    return file ? [tokioStacks(program, file)] : [];
+  }
+}
+
+function joined(all: readonly Stacks[]): Stacks {
+  return { stacks: all.flatMap(({ stacks }) => stacks), notes: all.flatMap(({ notes }) => notes) };
 }
 
 function dumpOf(program: Program): (() => Stack[]) | undefined {

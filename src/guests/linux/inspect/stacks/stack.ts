@@ -22,7 +22,7 @@ export interface Activity {
 }
 
 export interface Stack extends Activity {
-  readonly kind: 'thread' | 'goroutine';
+  readonly kind: 'thread' | 'goroutine' | 'task';
   readonly id: number | undefined;
   readonly name?: string | undefined;
   /** The innermost first. */
@@ -38,7 +38,7 @@ export interface Stacks {
 /** Of an endless recursion, only so many frames are read. */
 export const MOST_FRAMES = 200;
 
-const OF_RUNTIME = /^<?(_|(std|core|alloc)::|rust_|(start_thread|clone3?)$|signal handler called)/;
+export const OF_RUNTIME = /^<?(_|(std|core|alloc|tokio|mio)::|rust_|(start_thread|clone3?)$|signal handler called)/;
 
 export function activityOf({ inspector }: Program, { state, call, descriptor, leftUs }: Thread): Activity {
   const inCall = call === undefined ? '' : ` in ${call}`;
@@ -70,7 +70,9 @@ export function stackOfThread(program: Program, thread: Thread, frames: readonly
 /** As for coverage, a library for consensus counts as the program's own. */
 export function ownerOf(origin: Origin): Frame['owner'] {
   if (origin === 'standard') return 'runtime';
-  return typeof origin === 'string' || isOfConsensus(origin.part) ? 'program' : 'library';
+  if (typeof origin === 'string') return 'program';
+  if (origin.library === 'tokio' || origin.library === 'mio') return 'runtime';
+  return isOfConsensus(origin.part) ? 'program' : 'library';
 }
 
 /** A frame of C, C++ or Rust, with what is known of it. */

@@ -13,7 +13,8 @@ const MOST = { lines: 60, frames: 24, columns: 60 } as const;
 const URGENCIES: readonly Stack['urgency'][] = ['current', 'busy', 'idle'];
 
 /** A thread that waits in one of these waits for another thread's work, and so may be part of a deadlock. */
-const BLOCKS = /pthread_(mutex|rwlock)_\w*lock|Mutex\)\.R?Lock$|::lock_contended|Lock\.lock$|^runtime\.chansend/;
+const BLOCKS =
+  /pthread_(mutex|rwlock)_\w*lock|Mutex\)\.R?Lock$|::lock_contended|Lock\.lock$|^runtime\.chansend|^<?tokio::sync::batch_semaphore::/;
 
 /** @param all whether each stack gets all its frames, with whole names and paths */
 export function describeStacks(given: readonly NodeStack[], all: boolean): string[] {
@@ -69,7 +70,10 @@ function headingOf(group: readonly NodeStack[], all: boolean): string {
   const names = [...new Set(group.flatMap(({ name }) => (name ? `"${name}"` : [])))].sort();
   const named = all || names.length <= 3 ? names.join(', ') : `${names.slice(0, 3).join(', ')}, …`;
   const who = group.length === 1 ? [kind, id, named] : ['each', kind, named];
-  const ids = all && group.length > 1 ? ` (${[...groupBy(group, ({ node }) => node)].map(idsIn).join('; ')})` : '';
+  const ids =
+    all && group.length > 1 && id !== undefined
+      ? ` (${[...groupBy(group, ({ node }) => node)].map(idsIn).join('; ')})`
+      : '';
   const until = group.length === 1 && limit ? `, for at most ${limit}` : '';
   return `${nodesOf(group)}: ${who.filter(Boolean).join(' ')} ${does}${until}${ids}`;
 }

@@ -7,7 +7,8 @@ import type { Code } from '../code.js';
 import type { Elf } from '../elf.js';
 import { firstPollFinder } from './first-polls.js';
 
-const POLL = /::(\{\{closure\}\}|\{closure#0\})$/;
+/** What follows the name of an `async fn` in that of the function that polls it. */
+export const POLL = /::(\{\{closure\}\}|\{closure#0\})$/;
 
 export interface AsyncFunctions {
   /** Each function that polls an `async fn` is there twice: as before, and under the name of the `async fn`. */

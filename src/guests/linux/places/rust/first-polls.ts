@@ -19,6 +19,8 @@ interface Paths {
   readonly next: ReadonlyMap<number, readonly number[]>;
   /** For each branch on a state along those ways, where it leads in state 0. */
   readonly beginnings: ReadonlyMap<number, number>;
+  /** The branches and calls along those ways. */
+  readonly acts: ReadonlySet<number>;
 }
 
 /**
@@ -38,22 +40,25 @@ export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body
   const known = new Map<Body, Paths>();
 
   return (host, poll) => {
-    const { next, beginnings } = getOrAdd(known, host, () => pathsIn(flowOf(host), host.address, calleeOf));
+    const { next, beginnings, acts } = getOrAdd(known, host, () => pathsIn(flowOf(host), host.address, calleeOf));
     const ranges = rangesOf(poll);
     // An inlined call comes after the one that it lies in.
     const innermostAt = (address: number): Compiled =>
       host.inlined?.findLast((each) => isInside(rangesOf(each), address)) ?? host;
     const isOwn = (address: number): boolean => isInside(ranges, address);
     const waysFrom = (address: number): readonly number[] => next.get(address) ?? [];
+    // The instructions of the caller may lie in between.
+    const goesOn = (address: number): boolean => isOwn(address) || !acts.has(address);
+    const aheadOf = (entry: number): number[] => walk(entry, (address) => (goesOn(address) ? waysFrom(address) : []));
     const pastState = (entry: number): number => {
-      // The instructions of the caller may lie in between.
-      const ahead = walk(entry, (address) =>
-        isOwn(address) || waysFrom(address).length === 1 ? waysFrom(address) : [],
-      );
-      const branch = ahead.find((address) => beginnings.has(address));
+      const branch = aheadOf(entry).find((address) => beginnings.has(address));
       return branch !== undefined && innermostAt(branch) === poll ? (beginnings.get(branch) as number) : entry;
     };
-    const entries = walk(host.address, (address) => (isOwn(address) ? [] : waysFrom(address))).filter(isOwn);
+    // The compiler may move an instruction far ahead of the call, out of a branch or a loop. It moves no branch or call.
+    const isPlain = ![...acts].some(isOwn);
+    const isEntry = (address: number): boolean =>
+      isOwn(address) && (isPlain || aheadOf(address).some((each) => acts.has(each) && isOwn(each)));
+    const entries = walk(host.address, (address) => (isEntry(address) ? [] : waysFrom(address))).filter(isEntry);
     return entries.length > 0 ? entries.map(pastState) : ranges.map(([from]) => from);
   };
 }
@@ -75,8 +80,10 @@ function pathsIn(flow: Flow, start: number, calleeOf: (step: Step) => string): P
   };
 
   const [next, beginnings] = [new Map<number, readonly number[]>(), new Map<number, number>()];
+  const acts = new Set<number>();
   walk(start, (address) => {
     const step = flow.get(address);
+    if (step && (step.call || step.next.length > 1)) acts.add(address);
     let ways = !step || NEVER_RETURNS.test(calleeOf(step)) ? [] : step.next;
     if (ways.length > 1 && testsState(address)) {
       const [first] = ways as [number];
@@ -86,7 +93,7 @@ function pathsIn(flow: Flow, start: number, calleeOf: (step: Step) => string): P
     next.set(address, ways);
     return ways;
   });
-  return { next, beginnings };
+  return { next, beginnings, acts };
 }
 
 /** Visits each address that can be reached, once. */
