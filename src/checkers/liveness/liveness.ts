@@ -18,7 +18,7 @@ import { type ProgressLimits, progressLimitsOf } from './limits.js';
 import { measuredSteadiness } from './measured-steadiness.js';
 import { MembershipChanges } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
-import type { QuorumRule } from './quorum.js';
+import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { ReadsFirst } from './reads-first.js';
 import { RefusedChanges } from './refused-changes.js';
 import { AbsentNodes } from './rest/absent-nodes.js';
@@ -190,6 +190,13 @@ export class Liveness {
   /** Whether even a correct cluster may not serve now: a node has crashed, or a fault's effect may outlast it. */
   get isExcused(): boolean {
     return (this.health.doubt ?? this.availability.excuse) !== undefined;
+  }
+
+  /** Whether the faults in force leave a quorum that should serve, so that `steady-service` would judge an outage. */
+  get expectsService(): boolean {
+    const { quorum, steadiness } = this.limits;
+    const found = this.isExcused ? undefined : healthyQuorum(this.health, { nodes: this.options.nodes, quorum });
+    return found !== undefined && (found.isSealed || steadiness?.partialPartitions === true);
   }
 
   /** Whether the history violates `healed-majority` or `membership`. That is certain only once the load has ended. */

@@ -33,6 +33,8 @@ interface SequencesContext {
   readonly startTimeoutMs: number | undefined;
   /** Whether a check is still waiting for the cluster to serve. Giving up before it does would hide a standstill. */
   readonly awaitsVerdict?: () => boolean;
+  /** Whether the faults in force leave a quorum that should serve. */
+  readonly expectsService?: () => boolean;
   /** Whether the load has no updates now. A leader then stands for a cluster that serves. */
   readonly withholdsUpdates?: () => boolean;
   /** Makes the load continue with fresh keys. */
@@ -353,7 +355,13 @@ export class FaultSequences {
     // Faults may rightly keep a cluster from serving. An episode would spend most of its time on waiting for that.
     const isBrief = without !== undefined && probing !== undefined;
     const limitMs = isBrief ? Math.min(recoveryMs, LEADER_PATIENCE * electionsMs) : recoveryMs;
-    return this.probed(this.until(() => isServed() || isBlocked(), limitMs, isJudged));
+    // But a healthy quorum gets the full time. An early heal would hide its outage, or cut a slow election short.
+    const isOutage = () =>
+      clock.nowUs() - fromUs < usFromMs(recoveryMs) &&
+      [...this.updatesUs.values()].every((invokedUs) => invokedUs < clock.nowUs() - usFromMs(electionsMs)) &&
+      this.context.expectsService?.() === true;
+    const prolongs = () => isJudged() || isOutage();
+    return this.probed(this.until(() => isServed() || isBlocked(), limitMs, prolongs));
   }
 
   private probed(waiting: Promise<boolean>): Promise<boolean> {

@@ -88,6 +88,7 @@ function addNemeses(
       recoveryMs: plan.options.recoveryMs,
       startTimeoutMs: plan.options.startTimeoutMs,
       awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
+      expectsService: () => liveness.expectsService,
       renewKeys: () => run.workload.renewKeys?.(),
       leaders: () => poller.leaders(),
       leaderAmong: (nodes, sinceUs) => poller.leaderAmong(nodes, sinceUs),

@@ -139,3 +139,15 @@ it('an episode soon stops waiting for service that its faults rule out', async (
   const [from = 0, to = 0] = faultsIn(events).map(({ timeUs }) => timeUs / 1e6);
   expect(to - from).toBeCloseTo(6, 0);
 });
+
+it('an episode waits for a healthy quorum, even if its election takes many operation timeouts', async () => {
+  const slow = {
+    systemOptions: { electionTimeoutMs: 4000 },
+    timeLimitMs: 20_000,
+    operationTimeoutMs: 500,
+    recoveryMs: 60_000,
+  };
+  const { events } = await played(run([[killOf('1', 'served')]], slow));
+  const [from = 0, to = 0] = faultsIn(events).map(({ timeUs }) => timeUs);
+  expect(events.some(({ kind, timeUs }) => kind === 'ok' && timeUs > from + 3.5e6 && timeUs <= to)).toBe(true);
+});
