@@ -244,7 +244,7 @@ export function guestScale(timing: Calibration = {}, tempos = GUEST_TEMPOS): Sca
 export function episodeScale(timing?: Calibration): Scale {
   return {
     ...guestScale(timing, SERVER_TEMPOS),
-    // A server has few runs, so they take the sizes in this order.
+    // A server has few runs, so they take the least tried size, and at first these in order.
     sizes: [3, 5, 3, 7, 3, 4, 3, 5, 3],
     moreNodes: [0, 2, 0, 4, 0, 1, 0, 2, 0],
     shares: { tinyLimits: 0.55, majorityFirst: 0.5 },

@@ -34,7 +34,7 @@ export interface Plan {
 }
 
 interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
-  /** Shards begin at different clusters. */
+  /** Shards begin with different workloads. */
   readonly shard: number;
   /** Leaves out what would repeat a failure. */
   readonly avoiding: (run: RunOptions) => Promise<RunOptions>;
@@ -73,7 +73,11 @@ export class RunPlanner {
       .filter((each) => each !== main)
       .sort((left, right) => rankOf(left) - rankOf(right));
     const workload = OTHER_WORKLOAD[turn % OTHER_WORKLOAD.length] ? other : main;
-    this.outline = { nodes: sizes[turn % sizes.length] ?? plain.nodes, workload };
+    // A scenario may have asked for another size than the one that was due.
+    const shareUsed = (size: number): number =>
+      (sources.tried[`${size} nodes`] ?? 0) / sizes.filter((each) => each === size).length;
+    const [nodes = plain.nodes] = sizes.toSorted((left, right) => shareUsed(left) - shareUsed(right));
+    this.outline = { nodes, workload };
     this.random = new Random(given.seed).fork('sources');
   }
 
@@ -129,7 +133,9 @@ export class RunPlanner {
       const alone = await possible.tolerable({ ...drawer.run, nemeses: numbered([{ nemeses: faults }]) });
       if (!alone || (await this.given.avoiding(alone)).nemeses.length < faults.length) continue;
       const nemeses = await drawer.audited(faults, drawAuditCrash(faults, this.sources.startCost, random));
-      const ofRun = this.begun ? [] : [MIXED_RUNS, `workload ${this.outline.workload.name}`];
+      const ofRun = this.begun
+        ? []
+        : [MIXED_RUNS, `${drawer.run.nodes} nodes`, `workload ${this.outline.workload.name}`];
       const origin = { source: source.name, name, parts: [...parts, ...ofRun] };
       this.episodes.push({ nemeses, ...origin });
       this.sources = tallyPlanned(this.sources, [origin]);
