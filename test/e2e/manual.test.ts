@@ -11,7 +11,7 @@ import { followTutorial } from '../support/tutorial.js';
 const FOLDER = join(PACKAGE_ROOT, 'src/manual');
 const chapter = (file: string) => readFileSync(join(FOLDER, file), 'utf8');
 /** Chapters whose commands `tutorial-*.test.ts` run. */
-const FOLLOWED_ELSEWHERE = ['01-guide.md', '02-image.md', '05-specification.md', '06-own-client.md'];
+const FOLLOWED_ELSEWHERE = ['01-guide.md', '02-image.md', '05-specification.md', '06-own-client.md', '29-languages.md'];
 const HISTORY = '04-history.md';
 const INSTALL = '```sh\nnpm install ../assay/assay-*.tgz\n```\n';
 const others = readdirSync(FOLDER)

@@ -192,7 +192,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       expect(text).toContain('n1×3: each task waits\ntasks::work\n');
       expect(text).not.toContain('tasks::gone');
       expect(text).toMatch(advice);
-      await execa('strip', ['-o', `${file}-bare`, file]);
+      await execa('objcopy', ['--strip-all', file, `${file}-bare`]);
       expect(await stacksOf({ file: `${file}-bare`, args: [] }, 50)).toMatch(advice);
     });
   });
