@@ -1,6 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { closeSync, existsSync, openSync, readdirSync, realpathSync, renameSync, rmSync, utimesSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+} from 'node:fs';
 import { extname, join, posix, relative } from 'node:path';
+import { orUndefined } from '../../../core/kernel/thrown.js';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { makeFolder, statOf } from '../../../core/reading/files.js';
 
@@ -42,6 +53,8 @@ export function cachedFile(name: string, write: (output: number) => void, isAnew
     try {
       deleteUnused();
       write(output);
+      // A power failure must not leave a part of the file under its name.
+      fsyncSync(output);
       renameSync(draft, path);
     } finally {
       closeSync(output);
@@ -54,7 +67,8 @@ export function cachedFile(name: string, write: (output: number) => void, isAnew
 
 /** Keeps an entry of {@link javaCache} from being deleted. It renews the entry's ctime, which a node cannot see. */
 export function markUsed(entry: string): void {
-  utimesSync(entry, LONG_AGO, LONG_AGO);
+  // A read-only cache loses no entry.
+  orUndefined(() => utimesSync(entry, LONG_AGO, LONG_AGO));
 }
 
 /** All jobs of a hunt want the same file at once. */

@@ -18,10 +18,12 @@ const FORMAT = 1;
 
 /** The user has chosen an archive or none, or the JVM would reject ours, and then run even without its own. */
 const RULES_OUT = [
-  /^-(Xshare|XX:[+-]?(SharedArchiveFile|ArchiveClassesAtExit|AOT|DumpLoadedClassList))/,
+  /^-(Xshare|XX:[+-]?(SharedArchiveFile|ArchiveClassesAtExit|RequireSharedSpaces|AOT|DumpLoadedClassList))/,
   /^-XX:[+-]?(UseZGC|UseCompactObjectHeaders|ObjectAlignmentInBytes)|^-XX:-(UseCompressed|CompactStrings)/,
   /^-(Xbootclasspath|Djava\.system\.class\.loader|p=|-(module-path|upgrade-module-path|patch-module|limit-modules))/,
 ];
+
+const OWN_ARCHIVE = /^-XX:(SharedArchiveFile|AOTCache)=/;
 
 /** The archives that this thread has made while a run was packed, so that the pack has all that it takes to make them. */
 const observed = new Set<string>();
@@ -34,7 +36,7 @@ interface Node {
 
 /**
  * The options that give a JVM an archive of its classes, parsed and verified. The archive is made first if the cache
- * lacks it. Empty if the JVM cannot use one.
+ * lacks it. They name none if the JVM cannot use it.
  *
  * @throws Error if this machine has failed to make it
  */
@@ -44,6 +46,9 @@ export function archiveOptions(
   { build, launch, view }: Node,
 ): string[] {
   const { home, version, options, mainClass } = command;
+  // The user's archive does not match the copies, and the JVM would complain on stdout, which may carry messages.
+  if (probes && options.some((option) => OWN_ARCHIVE.test(option)))
+    return [version < 25 ? '-Xlog:cds*=off' : '-Xlog:cds*=off,aot*=off'];
   if (options.some((option) => RULES_OUT.some((rule) => rule.test(option)))) return [];
   const classPath = leadingJars(command.classPath, view);
   if (classPath.length === 0 || view.isOnDisk(`${home}/bin/java`)) return [];

@@ -9,10 +9,14 @@ import type { JavaCommand } from './command.js';
 import { withManifests } from './manifests.js';
 import type { NodeView } from './node-view.js';
 
-const UNSEEN = 'Assay cannot see the methods of';
+export const UNSEEN = 'Assay cannot see the methods of';
 const CLASS = /\.class$/;
 const OF_SYSTEM = /^\/(assay|s?bin|etc|lib\w*|opt|proc|sys|usr|var)$|\/(\.[^/]*|node_modules)$/;
 const CODE = /\.(jar|class)$/;
+
+/** With probes, such a JVM refuses to start: it insists on an archive of the original classes, or it writes an archive. */
+const REFUSES_PROBES =
+  /^-Xshare:(on|dump)|^-XX:(AOTMode=(on|record|create)|AOTCacheOutput|ArchiveClassesAtExit|\+(RequireSharedSpaces|AutoCreateSharedArchive|RecordDynamicDumpInfo))/;
 
 /** In the order of the module path and the class path. `limits` tells of those that Assay cannot replace. */
 export function codeFilesOf(
@@ -20,7 +24,7 @@ export function codeFilesOf(
   view: NodeView,
 ): { readonly files: FoundFile[]; readonly limits: string[] } {
   const { classPath, modulePath } = command;
-  const refusal = whyNoProbes(command, view);
+  const refusal = whyNoProbes(command);
   if (refusal) return { files: [], limits: [refusal] };
   const modules = modulePath.flatMap((path) => modulesIn(path, view)).map((path) => view.realPath(path));
   const entries = [...new Set([...modules, ...withManifests(classPath, view)])];
@@ -40,10 +44,9 @@ export function codeFilesOf(
   return { files, limits: files.length > 0 ? [] : [limit] };
 }
 
-function whyNoProbes({ home, options }: JavaCommand, view: NodeView): string | undefined {
-  if (view.namesIn(`${home}/lib`).includes('j9vm')) return `${UNSEEN} a program on OpenJ9. Use a JVM with HotSpot.`;
-  // The JVM would refuse to start, because its archive of classes does not match the copies.
-  const strict = options.find((option) => option === '-Xshare:on' || option === '-XX:AOTMode=on');
+function whyNoProbes({ isOpenJ9, options }: JavaCommand): string | undefined {
+  if (isOpenJ9) return `${UNSEEN} a program on OpenJ9. Use a JVM with HotSpot.`;
+  const strict = options.find((option) => REFUSES_PROBES.test(option));
   return strict && `${UNSEEN} a JVM with ${strict}. Leave out that option.`;
 }
 

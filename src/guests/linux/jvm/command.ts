@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { NodeView } from './node-view.js';
 
-/** A process that has just executed `java`. */
+/** A process that has just executed a program. */
 export interface Execution {
   readonly program: string;
   readonly folder: string;
@@ -16,6 +16,7 @@ export interface JavaCommand {
   readonly home: string;
   /** Such as 17. It is 0 if the runtime does not say. */
   readonly version: number;
+  readonly isOpenJ9: boolean;
   /** Those of the JVM, also from variables and files. A later one overrides an earlier one. */
   readonly options: readonly string[];
   /** With wildcards expanded. */
@@ -33,8 +34,9 @@ const CLASS_PATH = /^(?:-cp|-classpath|--class-path|-Djava\.class\.path)=(.*)/s;
 const MODULE_PATH = /^(?:-p|--module-path)=(.*)/s;
 const ONLY_PRINTS = /^--?(version|help|h|\?|list-modules)$/;
 
-/** Reads a command line as the launcher does. Undefined if it runs no program, as with `java -version`. */
+/** Reads a command line as the launcher does. Undefined if it runs no Java program, as with `java -version`. */
 export function javaCommandOf({ program, folder, args, env }: Execution, files: Files): JavaCommand | undefined {
+  if (posix.basename(program) !== 'java') return undefined;
   // A `..` may follow a symbolic link, so it stays.
   const absolute = (path: string): string => (path.startsWith('/') ? path : `${folder}/${path}`);
   const wordsIn = (path: string): string[] => wordsOf(files.textOf(absolute(path)));
@@ -61,8 +63,10 @@ export function javaCommandOf({ program, folder, args, env }: Execution, files: 
   const modules = options.flatMap((option) => MODULE_PATH.exec(option)?.[1] ?? []).at(-1);
   const modulePath = modules?.split(':').map(absolute) ?? [];
   const home = posix.join(program, '../..');
-  const version = Number(/^JAVA_VERSION="(?:1\.)?(\d+)/m.exec(files.textOf(`${home}/release`))?.[1] ?? 0);
-  return { home, version, options, classPath, modulePath, mainClass: isJar ? undefined : word };
+  const release = files.textOf(`${home}/release`);
+  const version = Number(/^JAVA_VERSION="(?:1\.)?(\d+)/m.exec(release)?.[1] ?? 0);
+  const isOpenJ9 = /openj9/i.test(release) || files.namesIn(`${home}/lib`).some((name) => name.startsWith('j9'));
+  return { home, version, isOpenJ9, options, classPath, modulePath, mainClass: isJar ? undefined : word };
 }
 
 function expanded(entry: string, files: Files): string[] {

@@ -8,7 +8,7 @@ import { bytesOfText, textOf } from '../wire/texts.js';
 import type { Wire } from '../wire/wire.js';
 import { SEEN_CACHE, seenInCache } from './cache.js';
 import { archiveOptions } from './class-archive.js';
-import { codeFilesOf } from './code-files.js';
+import { codeFilesOf, UNSEEN } from './code-files.js';
 import { type Execution, type JavaCommand, javaCommandOf } from './command.js';
 import { leanOptions } from './lean-options.js';
 import { NodeView } from './node-view.js';
@@ -33,15 +33,14 @@ export class Jvms {
 
   prepare(report: Report<'jvm'>): Answer {
     const command = javaCommandOf(executionOf(report), this.view);
-    // The launcher may execute itself again, and a program may pass its options on.
-    if (!command || command.options.some((option) => option.includes(`${SEEN_CACHE}/`))) return {};
-    // All processes of a node see the same files, so the copies stay while a JVM may use them.
-    if (report.isAlone) this.cover(this.probesFor(command));
-    const options = [
-      ...(this.probes?.options ?? []),
-      ...(this.probes?.runOptions ?? []),
-      ...this.savingOptions(command),
-    ];
+    // All processes of a node see the same files, so the copies stay while a JVM may use them, and no longer.
+    if (report.isAlone) this.cover(command && this.probesFor(command));
+    if (!command) return {};
+    const ofProbes = this.probes ? [...this.probes.options, ...this.probes.runOptions] : [];
+    // The launcher may execute itself again, and a program may pass some of its options on.
+    const options = [...ofProbes, ...this.savingOptions(command)].filter(
+      (option) => !(option.includes(`${SEEN_CACHE}/`) && command.options.includes(option)),
+    );
     return { bytes: bytesOfText(options.map((option) => `${option}\0`).join('')) };
   }
 
@@ -53,14 +52,18 @@ export class Jvms {
     for (const limit of limits) sight?.run.limits.add(limit);
     for (const { path } of files) this.view.keepInPack(path);
     const mainClass = command.mainClass?.replace(/.*\//, '');
-    return files.length > 0 ? probesOf(files, { mainClass, packages }, this.build.probes) : undefined;
+    try {
+      return files.length > 0 ? probesOf(files, { mainClass, packages }, this.build.probes) : undefined;
+    } catch (error) {
+      sight?.run.limits.add(`${UNSEEN} a JVM whose classes it failed to copy (${messageOf(error)}).`);
+      this.kernel.doubtReplay(`started without probes in its classes (${messageOf(error)})`);
+      return undefined;
+    }
   }
 
   private savingOptions(command: JavaCommand): string[] {
     const { build, launch, view } = this;
-    const isHotSpot =
-      isFile(view.onMachine(`${command.home}/lib/server/libjvm.so`)) &&
-      !/openj9/i.test(view.textOf(`${command.home}/release`));
+    const isHotSpot = !command.isOpenJ9 && isFile(view.onMachine(`${command.home}/lib/server/libjvm.so`));
     if (!isHotSpot || command.version < OLDEST_VERSION) return [];
     const lean = leanOptions(command.options);
     try {

@@ -1,11 +1,21 @@
 // Keeps the rewritten copies of a JVM's classes in the cache. ../places/java/README.md has the design.
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { hashOfFile, hashOfValue } from '../../../backends/build/file-hashes.js';
 import { packageFolder, runsFromSource } from '../../../backends/package-files.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { cachedOnDisk } from '../../../core/modules/disk-cache.js';
+import { statOf } from '../../../core/reading/files.js';
 import { PROBES_SOURCE } from '../build.js';
 import type { FoundFile } from '../places/java/class-path.js';
 import { probeJar } from '../places/java/insert-probes.js';
@@ -34,6 +44,8 @@ interface Stored {
   readonly key: string;
   readonly paths: readonly string[];
   readonly modules: readonly string[];
+  /** Of all its files, by their names. */
+  readonly sizes: Readonly<Record<string, number>>;
 }
 
 const known = new Map<string, Stored>();
@@ -42,6 +54,7 @@ const known = new Map<string, Stored>();
  * Rewrites these files, unless an earlier start has.
  *
  * @param library the build of supervisor/java
+ * @throws Error if the cache cannot be written
  */
 export function probesOf(files: readonly FoundFile[], choice: JavaChoice, library: string): Probes {
   const make = (): Stored => store(files, choice, library);
@@ -51,13 +64,14 @@ export function probesOf(files: readonly FoundFile[], choice: JavaChoice, librar
     files.map((file) => ({ ...file, onMachine: hashOfFile(file.onMachine) })),
   ]);
   // Only a build has one file that changes with all of this code.
-  const { key, paths, modules } = getOrAdd(known, name, () =>
+  const stored = getOrAdd(known, name, () =>
     runsFromSource()
       ? make()
       : cachedOnDisk([name, hashOfFile(join(packageFolder(), 'dist/src/cli/main.js'))], library, make),
   );
+  if (damagedIn(stored).length > 0) make();
+  const { key, paths, modules } = stored;
   const folder = folderOf(key);
-  if (!existsSync(folder)) make();
   markUsed(folder);
   const seen = seenInCache(folder);
   return {
@@ -83,6 +97,9 @@ function store(files: readonly FoundFile[], choice: JavaChoice, library: string)
   const hash = createHash('sha256').update(`${process.arch} ${hashOfFile(PROBES_SOURCE)} ${paths} ${modules}`);
   for (const [, content] of contents) hash.update(content);
   const key = hash.digest('hex').slice(0, 16);
+  const sizes = Object.fromEntries(contents.map(([name, content]) => [name, Buffer.byteLength(content)]));
+  const stored: Stored = { key, paths, modules, sizes: { ...sizes, [PROBE_FILES.library]: statSync(library).size } };
+  if (damagedIn(stored).length === 0) return stored;
   deleteUnused();
   const draft = mkdtempSync(`${folderOf(key)}.`);
   try {
@@ -91,14 +108,28 @@ function store(files: readonly FoundFile[], choice: JavaChoice, library: string)
       writeFileSync(join(draft, name), content);
       utimesSync(join(draft, name), MODIFIED, MODIFIED);
     }
-    renameSync(draft, folderOf(key));
-  } catch (error) {
-    // Another run may have been first.
-    if (!existsSync(folderOf(key))) throw error;
+    publish(draft, stored);
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
-  return { key, paths, modules };
+  return stored;
+}
+
+function publish(draft: string, stored: Stored): void {
+  const folder = folderOf(stored.key);
+  try {
+    renameSync(draft, folder);
+  } catch (error) {
+    if (!existsSync(folder)) throw error;
+    // Another run was first, or the folder is damaged. Its sound files stay, because nodes may be using them.
+    for (const name of damagedIn(stored)) renameSync(join(draft, name), join(folder, name));
+  }
+}
+
+/** The files that are missing or cut off, as after a cleaning of the temporary folder, or a power failure. */
+function damagedIn({ key, sizes }: Stored): string[] {
+  const folder = folderOf(key);
+  return Object.keys(sizes).filter((name) => statOf(join(folder, name))?.size !== sizes[name]);
 }
 
 function folderOf(key: string): string {

@@ -210,8 +210,8 @@ export const NOTICES = {
   /** A thread has come to a site. If that is watched, `result` says whether to hold it, and `flags` whether to ask again. */
   site: { file: 'number', site: 'number', thread: 'number' },
   /**
-   * A process has executed `java`. It is alone if the node runs no other JVM. The answer's `bytes` are further options.
-   * In all three lists, each text ends in a zero.
+   * A process has executed `java`, or the first program since the node's last JVM ended. It is alone if the node runs no
+   * other JVM. The answer's `bytes` are further options. In all three lists, each text ends in a zero.
    */
   jvm: { program: 'text', folder: 'text', args: 'bytes', variables: 'bytes', isAlone: 'flag' },
   segment: SEGMENT,

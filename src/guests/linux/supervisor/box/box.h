@@ -52,5 +52,6 @@ void spawn_program(const Launch *launch, int number, bool is_interactive);
 // jvms.c
 
 extern bool prepares_jvms;
-// Call it before a thread runs. It acts only if the thread has just executed `java`.
+// Call it before a thread runs. It acts only if the thread has just executed a program: see `jvm` in
+// ../../wire/messages.ts.
 void prepare_jvm(Thread *thread);

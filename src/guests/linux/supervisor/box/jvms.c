@@ -7,6 +7,8 @@
 #define WORD sizeof(uint64_t)
 
 bool prepares_jvms;
+// Whether copies with probes may cover the node's jars.
+static bool may_be_covered;
 
 static void read_link(const Thread *thread, const char *name, char target[PATH_MAX]) {
   char path[64];
@@ -23,7 +25,7 @@ static Queue read_all(const Thread *thread, const char *name) {
   return all;
 }
 
-static bool is_only_jvm(const Process *process) {
+static bool has_no_other_jvm(const Process *process) {
   for (size_t at = 0; at < thread_count; at++) {
     if (threads[at]->state != GONE && threads[at]->process != process && threads[at]->process->is_jvm) return false;
   }
@@ -65,13 +67,15 @@ void prepare_jvm(Thread *thread) {
   if (!prepares_jvms || !thread->process->has_new_image) return;
   read_link(thread, "exe", program);
   thread->process->is_jvm = strcmp(basename(program), "java") == 0;
-  if (!thread->process->is_jvm) return;
+  bool is_after_last_jvm = may_be_covered && has_no_other_jvm(thread->process);
+  if (!thread->process->is_jvm && !is_after_last_jvm) return;
+  may_be_covered = thread->process->is_jvm;
   reveal_hidden();
   read_link(thread, "cwd", folder);
   Queue arguments = read_all(thread, "cmdline");
   Queue variables = read_all(thread, "environ");
   Answer options = ASK(Jvm, .program = program, .folder = folder, .args = front_of(&arguments),
-                       .variables = front_of(&variables), .is_alone = is_only_jvm(thread->process));
+                       .variables = front_of(&variables), .is_alone = has_no_other_jvm(thread->process));
   if (options.bytes.length > 0) insert_arguments(thread, options.bytes);
   free(arguments.bytes);
   free(variables.bytes);
