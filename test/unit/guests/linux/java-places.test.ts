@@ -5,6 +5,7 @@ import { OPCODE } from '../../../../src/guests/linux/places/java/bytecode.js';
 import {
   ACCESS,
   ConstantPool,
+  readClass,
   shorts,
   withLength,
   writeClass,
@@ -17,10 +18,13 @@ import { buildFolder } from '../../../support/native.js';
 const path = join(buildFolder(), 'app.jar');
 
 /** A class with the method `run`, which does nothing in `length` bytes. */
-function classOf(name: string, { parent = 'java/lang/Object', version = 61, length = 1, folder = '' } = {}): JarEntry {
+function classOf(
+  name: string,
+  { parent = 'java/lang/Object', version = 61, length = 1, folder = '', access = ACCESS.static } = {},
+): JarEntry {
   const code = Buffer.alloc(length).fill(OPCODE.return, length - 1);
   const attributes = [{ name: 'Code', bytes: Buffer.concat([shorts(0, 0), withLength(code), shorts(0, 0)]) }];
-  const methods = [{ access: ACCESS.static, name: 'run', descriptor: '()V', attributes }];
+  const methods = [{ access, name: 'run', descriptor: '()V', attributes }];
   const rest = { minorVersion: 0, access: 0, interfaces: [], fields: [], attributes: [] };
   return entryOf(
     `${folder}${name}.class`,
@@ -86,5 +90,37 @@ it('what cannot be rewritten stays as it is, and is named', () => {
     'Assay cannot see into kv/Cut, because it is malformed or too large.',
     'Assay cannot see into kv/New, because it is compiled for a Java newer than 27.',
     'Assay cannot see into kv/Long.run, because it is too long.',
+  ]);
+});
+
+it('signed jars that share a package all lose their signatures, and others keep theirs', () => {
+  const jars = { app: ['kv/Main', 'a/One'], near: ['a/Two', 'b/One'], far: ['b/Two'], apart: ['c/One'] };
+  const files = Object.entries(jars).map(([jar, names]) => {
+    const entries = [entryOf('META-INF/ACME.SF', Buffer.of()), ...names.map((name) => classOf(name))];
+    writeFileSync(`${path}.${jar}`, writeJar({ prefix: Buffer.of(), entries }));
+    return { path: jar, onMachine: `${path}.${jar}` };
+  });
+  const { copies } = rewrite(files, { packages: ['kv'] });
+  expect([...copies].flatMap(([jar, copy]) => (copy.includes('ACME.SF') ? [] : jar))).toEqual(['app', 'near', 'far']);
+});
+
+it.each([
+  ['java/lang/Number', true],
+  ['java/lang/Thread', false],
+])('a method stays synchronized if its class is serializable through a library: %s', (parent, stays) => {
+  const own = classOf('kv/Value', { parent: 'library/Base', access: ACCESS.static | ACCESS.synchronized });
+  const { copy } = rewritten([own, classOf('library/Base', { parent })], ['kv']);
+  const { methods } = readClass(copy.entries[0]?.packed as Buffer);
+  expect(methods.map(({ access }) => Boolean(access & ACCESS.synchronized))).toEqual([stays]);
+});
+
+it('an entry in the format Zip64 keeps its size and its comment', () => {
+  // From `zip -X -fz -c`.
+  const zip =
+    'UEsDBC0AAAAAANBaIV7CQSQ1//////////8BABQAYQEAEAADAAAAAAAAAAMAAAAAAAAAYWJjUEsBAh4DLQAAAAAA0FohXsJBJDUDAAAA////' +
+    '/wEADAAHAAAAAQAAAKSBAAAAAGEBAAgAAwAAAAAAAABVTlBBQ0s6UEsGBiwAAAAAAAAAHgMtAAAAAAAAAAAAAQAAAAAAAAABAAAAAAAAAEIA' +
+    'AAAAAAAANgAAAAAAAABQSwYHAAAAAHgAAAAAAAAAAQAAAFBLBQYAAAAAAQABAEIAAAD/////AAA=';
+  expect(readJar(writeJar(readJar(Buffer.from(zip, 'base64')))).entries).toMatchObject([
+    { name: 'a', size: 3, packed: Buffer.from('abc'), comment: Buffer.from('UNPACK:') },
   ]);
 });

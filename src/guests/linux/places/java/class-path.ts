@@ -17,6 +17,7 @@ export interface StoredClass {
   readonly name: string;
   /** The path of its jar. Undefined in a folder. */
   readonly jar?: string;
+  readonly isSigned?: boolean;
   /** @throws RangeError if it is damaged */
   read(): Buffer;
 }
@@ -51,7 +52,8 @@ export function openCodeFile({ path, onMachine, className }: FoundFile): CodeFil
 
 function openJar(path: string, bytes: Buffer): CodeFile {
   const jar = readJar(bytes);
-  const parts = jar.entries.map((entry) => openEntry(path, entry));
+  const isSigned = jar.entries.some(({ name }) => SIGNATURE.test(name));
+  const parts = jar.entries.map((entry) => openEntry(path, entry, isSigned));
   return {
     classes: parts.flatMap((part) => part?.classes ?? []),
     mainClass: manifestValue(jar, 'Start-Class') ?? manifestValue(jar, 'Main-Class'),
@@ -59,17 +61,17 @@ function openJar(path: string, bytes: Buffer): CodeFile {
       const contents = parts.map((part) => part?.with(changed));
       if (!contents.some(Boolean)) return undefined;
       const entries = jar.entries.map((entry, at) =>
-        contents[at] ? entryOf(entry.name, contents[at], entry.modified) : entry,
+        contents[at] ? { ...entry, ...entryOf(entry.name, contents[at], entry.modified) } : entry,
       );
       return writeJar({ ...jar, entries: entries.filter(({ name }) => !SIGNATURE.test(name)) });
     },
   };
 }
 
-function openEntry(jar: string, entry: JarEntry): CodeFile | undefined {
+function openEntry(jar: string, entry: JarEntry, isSigned: boolean): CodeFile | undefined {
   if (NESTED_JAR.test(entry.name)) return openJar(`${jar}/${entry.name}`, contentOf(entry));
   if (!CLASS.test(entry.name)) return undefined;
   const name = entry.name.replace(ABOVE_PACKAGES, '').replace(CLASS, '');
-  const only: StoredClass = { name, jar, read: () => contentOf(entry) };
+  const only: StoredClass = { name, jar, isSigned, read: () => contentOf(entry) };
   return { classes: [only], with: (changed) => changed.get(only) };
 }

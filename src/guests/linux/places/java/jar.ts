@@ -16,6 +16,8 @@ const VERSION = 20;
 const HAS_UTF8_NAME = 0x800;
 const FIRST_DAY = 0x210000;
 const MOST_WITHOUT_ZIP64 = 0xffff;
+/** The tag of the extra field for large numbers, and what stands in their usual places. */
+const ZIP64 = { tag: 1, mark: 0xffffffff } as const;
 
 export interface JarEntry {
   readonly name: string;
@@ -24,6 +26,8 @@ export interface JarEntry {
   readonly checksum: number;
   readonly size: number;
   readonly packed: Buffer;
+  /** With it, Spring Boot marks a nested jar that must be unpacked. */
+  readonly comment?: Buffer;
 }
 
 export interface Jar {
@@ -46,23 +50,37 @@ export function readJar(bytes: Buffer): Jar {
   const entries: JarEntry[] = [];
   let first = end - length;
   for (let at = first; at < end; ) {
-    const local = base + bytes.readUInt32LE(at + 42);
+    const afterName = at + BYTES.central + bytes.readUInt16LE(at + 28);
+    const afterExtra = afterName + bytes.readUInt16LE(at + 30);
+    const next = afterExtra + bytes.readUInt16LE(at + 32);
+    const usual = [24, 20, 42].map((field) => bytes.readUInt32LE(at + field));
+    const [size = 0, packedSize = 0, start = 0] = widened(usual, bytes.subarray(afterName, afterExtra));
+    const local = base + start;
     if (!has(SIGNATURE.central, at) || !has(SIGNATURE.local, local)) throw new RangeError('its index is damaged');
     const data = local + BYTES.local + bytes.readUInt16LE(local + 26) + bytes.readUInt16LE(local + 28);
-    const afterName = at + BYTES.central + bytes.readUInt16LE(at + 28);
     entries.push({
       name: bytes.toString('utf8', at + BYTES.central, afterName),
       compression: bytes.readUInt16LE(at + 10),
       modified: bytes.readUInt32LE(at + 12),
       checksum: bytes.readUInt32LE(at + 16),
-      size: bytes.readUInt32LE(at + 24),
-      packed: bytes.subarray(data, data + bytes.readUInt32LE(at + 20)),
+      size,
+      packed: bytes.subarray(data, data + packedSize),
+      ...(next > afterExtra && { comment: bytes.subarray(afterExtra, next) }),
     });
-    if (data + bytes.readUInt32LE(at + 20) > end) throw new RangeError('it has an entry in the format Zip64');
+    if (data + packedSize > end || size >= ZIP64.mark) throw new RangeError('it has an entry that is too large');
     first = Math.min(first, local);
-    at = afterName + bytes.readUInt16LE(at + 30) + bytes.readUInt16LE(at + 32);
+    at = next;
   }
   return { prefix: bytes.subarray(0, first), entries };
+}
+
+/** Replaces each mark of Zip64 with its number from the extra fields. Some tools store even small numbers there. */
+function widened(values: readonly number[], extra: Buffer): readonly number[] {
+  if (!values.includes(ZIP64.mark)) return values;
+  let at = 0;
+  while (extra.readUInt16LE(at) !== ZIP64.tag) at += 4 + extra.readUInt16LE(at + 2);
+  let taken = 0;
+  return values.map((value) => (value === ZIP64.mark ? wordAt(extra, at + 4 + 8 * taken++) : value));
 }
 
 /** @throws RangeError if it is malformed */
@@ -79,8 +97,9 @@ export function entryOf(name: string, content: Buffer, modified = FIRST_DAY): Ja
 
 export function writeJar({ prefix, entries }: Jar): Buffer {
   const [locals, centrals]: [Buffer[], Buffer[]] = [[], []];
-  let offset = 0;
-  for (const { name: text, compression, modified, checksum, size, packed } of entries) {
+  // The JDK finds the records of Zip64 only if offsets count the prefix.
+  let offset = prefix.length;
+  for (const { name: text, compression, modified, checksum, size, packed, comment = Buffer.of() } of entries) {
     const name = Buffer.from(text);
     const shared = [
       numbers(2, VERSION, HAS_UTF8_NAME, compression),
@@ -88,7 +107,8 @@ export function writeJar({ prefix, entries }: Jar): Buffer {
       numbers(2, name.length, 0),
     ];
     locals.push(record('local', ...shared, name), packed);
-    centrals.push(record('central', numbers(2, VERSION), ...shared, numbers(2, 0, 0, 0), numbers(4, 0, offset), name));
+    const rest = [numbers(2, comment.length, 0, 0), numbers(4, 0, offset), name, comment];
+    centrals.push(record('central', numbers(2, VERSION), ...shared, ...rest));
     offset += BYTES.local + name.length + packed.length;
   }
   const index = Buffer.concat(centrals);

@@ -28,7 +28,11 @@ export class Locks {
   /** The methods that begin with a lock, and those that they override. */
   private readonly wrappers = new Set<string>();
 
-  constructor(files: readonly ClassFile[], methods: readonly Method[]) {
+  constructor(
+    files: readonly ClassFile[],
+    methods: readonly Method[],
+    private readonly hasDefaultSerialId: (file: ClassFile) => boolean,
+  ) {
     this.classes = new Map(files.map((file) => [file.name, file]));
     for (let calls = 0; calls < WRAPPER.calls; calls++) {
       for (const { file, member } of methods.filter((each) => this.beginsWithLock(each))) {
@@ -45,15 +49,9 @@ export class Locks {
       .map(({ at }) => at);
   }
 
-  /** Whether the method is synchronized, and can do without that modifier. A default `serialVersionUID` depends on it. */
+  /** Whether the method is synchronized, and can do without that modifier. */
   canMoveMonitor({ file, member }: Method): boolean {
-    if (!(member.access & ACCESS.synchronized) || file.version < JAVA_5) return false;
-    const mayBeSerialized = this.lineageOf(file.name).some((name) =>
-      /^java\/(io\/(Serial|External)izable|.*(Exception|Error|Throwable)|util\/(Array|Hash|Linked|Tree)\w+)$/.test(
-        name,
-      ),
-    );
-    return !mayBeSerialized || file.fields.some(({ name }) => name === 'serialVersionUID');
+    return Boolean(member.access & ACCESS.synchronized) && file.version >= JAVA_5 && !this.hasDefaultSerialId(file);
   }
 
   private beginsWithLock(method: Method): boolean {

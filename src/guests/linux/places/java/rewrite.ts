@@ -14,6 +14,7 @@ import { Locks } from './locks.js';
 import { decoded, functionOf, moduleNameOf } from './names.js';
 import { type Chosen, chooseClasses, isSingledOutBy, type JavaChoice } from './own-classes.js';
 import { MOST_PROBES, type ProbeList } from './probe-places.js';
+import { defaultSerialIds } from './serialization.js';
 
 /** Further failures mostly have the same cause. */
 const MOST_FAILURES = 3;
@@ -53,10 +54,12 @@ class Rewriter {
     const locks = new Locks(
       classes.map(({ file }) => file),
       classes.flatMap(({ methods }) => methods),
+      defaultSerialIds(all),
     );
     for (const [parsed, methods] of this.countedIn(classes))
       this.trying(parsed.stored.name, () => this.probeClass(parsed, methods, locks));
     for (const stored of all) this.trying(stored.name, () => this.redirectSpins(stored));
+    this.unsignSharedPackages(all.filter(({ isSigned }) => isSigned));
     const copies = new Map(
       found.flatMap(({ path }, at) => {
         const copy = files[at]?.with(this.changed);
@@ -149,6 +152,19 @@ class Rewriter {
     const file = bytes.includes(SPIN_WAIT.name) ? readClass(bytes) : undefined;
     if (file?.pool.redirect({ ...SPIN_WAIT, owner: 'java/lang/Thread' }, SPIN_WAIT))
       this.changed.set(stored, writeClass(file));
+  }
+
+  /** A copy loses its signature, and the JVM wants the same signers in all jars of a package. So those are copied too. */
+  private unsignSharedPackages(signed: readonly StoredClass[]): void {
+    const jars = new Set(signed.filter((each) => this.changed.has(each)).map(({ jar }) => jar));
+    for (const jar of jars) {
+      const packages = new Set(signed.filter((each) => each.jar === jar).map(({ name }) => posix.dirname(name)));
+      for (const stored of signed) {
+        if (jars.has(stored.jar) || !packages.has(posix.dirname(stored.name))) continue;
+        this.trying(stored.name, () => this.changed.set(stored, stored.read()));
+        jars.add(stored.jar);
+      }
+    }
   }
 
   /** If the code is malformed or too large, notes that, and takes back the probes that `work` has added. */
