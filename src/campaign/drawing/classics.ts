@@ -107,7 +107,7 @@ export const CLASSICS: readonly Classic[] = [
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
   classic('held threads', ['pause'], ['program'], OWN_SWEEPS.map(withDefaults)),
   // Races with a change of role, or with the installation of a snapshot.
-  classic('thread pauses in failovers', ['cut'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
+  classic('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
     ...classic('late messages', ['delay'], [], LATE_MESSAGES),

@@ -218,7 +218,7 @@ describe('a certification of a server in the simulator', () => {
     const first = await certified({ idles: 'stall', starves: 'loss' }, { variedRuns: 0 });
     const { environment } = await imagining({ store: first.environment.store });
     const { record } = await resumeCampaign(first.record.id, environment);
-    expect(record.evidence?.summary).toContain('(except thread pauses)');
+    expect(record.evidence?.summary).toContain('(except thread pauses and thread pauses in failovers)');
     expect(record.leftOut).toContain('held threads (its episode found no moment for the fault)');
   });
 

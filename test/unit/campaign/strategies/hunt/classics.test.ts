@@ -116,7 +116,7 @@ it('a classic that injected no fault counts as not played, although its audits c
     number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);
   expect(lines[1]).toBe(
-    'Standard fault scenarios that did not run: thread pauses (the hunt ended first, or the faults had no effect).',
+    'Standard fault scenarios that did not run: thread pauses, thread pauses in failovers (the hunt ended first, or the faults had no effect).',
   );
 });
 
