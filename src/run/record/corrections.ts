@@ -2,6 +2,7 @@ import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { hadGuests } from '../../core/kernel/program-hash.js';
+import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
 interface Correction {
@@ -296,8 +297,7 @@ const CORRECTIONS: readonly Correction[] = [
     revision: REVISION_18,
     what: 'which functions and locks of Rust count, and where an inlined `async fn` begins',
     affects: ({ options }) =>
-      options.nemeses.some(({ options: own }) => own.at !== undefined) ||
-      (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
+      hasNemesisAtFunction(options) || (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
   },
   {
     revision: REVISION_18,
@@ -313,7 +313,13 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: REVISION_18,
     what: 'where and when a fault at a function begins, the requests before it, and the number of processors',
-    affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
+    affects: ({ options }) => hasNemesisAtFunction(options),
+  },
+  {
+    revision: REVISION_18,
+    what: 'when a fault at a function begins',
+    affects: ({ options }) =>
+      !predatesRevision18(options) && (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
   },
 ];
 
@@ -358,4 +364,12 @@ export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): numbe
   if (keepsOlderLinux(options)) return NEWER_LINUX - 1;
   if (predatesRevision16(options)) return REVISION_16 - 1;
   return predatesRevision18(options) ? REVISION_18 - 1 : REVISION;
+}
+
+function hasNemesisAtFunction({ nemeses }: RunOptions): boolean {
+  return nemeses.some(({ options }) => isFunction(options.at));
+}
+
+function isFunction(at: unknown): boolean {
+  return at !== undefined && !isFileOperation(at);
 }

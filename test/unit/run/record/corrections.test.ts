@@ -42,6 +42,17 @@ it.each([
   expect(correctedSince(REVISION, run)).toEqual([]);
 });
 
+it('a change to faults at functions explains no difference in faults at files', () => {
+  const corrected = (options: object) =>
+    correctedSince(17, stored('kill', { options: { ...stored('kill').options, ...options } }));
+  const drawn = (at: string) => ({ nemeses: [{ name: 'kill', options: { at } }] });
+  const listed = (name: string) => ({ schedule: { faults: [{ at: { function: name } }] } });
+  for (const runWith of [drawn, listed]) {
+    expect(corrected(runWith('save'))).toContainEqual(expect.stringContaining('when a fault at a function begins'));
+    expect(corrected(runWith('rename:state.json'))).toEqual([]);
+  }
+});
+
 it('a plain run has none', () => {
   expect(correctedSince(1, stored('kill,membership'))).toEqual([]);
 });
