@@ -51,8 +51,9 @@ function javas(): string[] {
   return [...new Set([findInPath('java') ?? '', ...installed].filter(existsSync).map((path) => realpathSync(path)))];
 }
 
-async function simulated(program: GuestProgram) {
+async function simulated(program: GuestProgram, processors = 1) {
   const guests = new ScriptedGuests(1, ['tour']);
+  guests.equipment = { processors };
   await guests.play(() => guests.start(guests.n1, program, 10_000)).finally(() => guests.n1.stop());
   const all = guests.sight?.all().filter((each) => each.package === 'tour') ?? [];
   return { all, log: takeLog(guests.n1), doubts: [...guests.n1.caveats.doubts] };
@@ -116,6 +117,17 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
         .split('\n')
         .sort();
     expect(plain(rows.join(''))).toEqual(plain(readFileSync(OF_JACOCO, 'utf8')));
+  });
+
+  inTurn(it).each(javas())('run at the same times again on %s, with G1 and a loop that spins', async (java) => {
+    const program = await loadNative({
+      file: java,
+      args: ['-Xlog:gc,os+thread:stdout:uptimenanos', '-cp', classes, 'tour.Tour'],
+    });
+    const first = await simulated(program, 4);
+    expect(first.log.join()).toMatch(/Using G1.*leads true.*Thread finished/);
+    expect(first.doubts).toEqual([]);
+    expect(await simulated(program, 4)).toEqual(first);
   });
 
   it.skipIf(lacksPackages())('are stored as JaCoCo reports them', async () => {

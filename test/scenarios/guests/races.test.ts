@@ -2,10 +2,13 @@ import { join } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
+import { attempt } from '../../../src/campaign/shrink/attempt.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { InvokeEvent, RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
+import { scheduleText } from '../../../src/results/store/schedule-file.js';
+import { type Failure, firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { compileTo } from '../../support/compile.js';
 import { buildFolder, lacksSupervisor } from '../../support/native.js';
@@ -112,6 +115,28 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     const repeated = (await played(scheduled, undefined, catalogue)).record;
     expect([repeated.verdict, repeated.facts.systemCalls]).toEqual(['invalid', record.facts.systemCalls]);
     expect((await played({ ...options, processors: 1 }, undefined, catalogue)).record.verdict).toBe('valid');
+  });
+
+  inTurn(it)('has its thread paused at once, but later under a schedule from before that correction', async () => {
+    const options = runOf(await release('races', '-fno-inline'), 'none', { at: 'put', rounds: '1' }, { rate: 1 });
+    const pausedUs = (events: readonly RunEvent[]) => Number(events.find(({ kind }) => kind === 'fault')?.timeUs);
+    const { events, record, recorder } = await played(options, undefined, catalogue);
+    const run = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
+    const older = { ...run, schedule: { ...run.schedule, revision: 17 } };
+    expect(pausedUs((await played(run, undefined, catalogue)).events)).toBe(pausedUs(events));
+    expect(pausedUs((await played(older, undefined, catalogue)).events)).toBeGreaterThan(pausedUs(events));
+  });
+
+  inTurn(it)('keeps its processors in the schedule that shrinking begins with', async () => {
+    const options = runOf(
+      await release('shared-poller', '-fno-inline'),
+      'cas',
+      { at: 'own-code' },
+      { timeLimitMs: 6000, rate: 1 },
+    );
+    const failure = firstFailureOf((await played(options, undefined, catalogue)).record) as Failure;
+    const failing = await attempt(options, failure, { catalogue, signal: new AbortController().signal });
+    expect(failing && JSON.parse(scheduleText(failing.scheduled))).toMatchObject({ processors: 2 });
   });
 
   inTurn(it)('is hunted with the usual processors, with two and with four', async () => {

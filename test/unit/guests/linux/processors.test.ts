@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { buildFolder, buildWith, lacksSupervisor, lacksTool, outcomeOf } from '../../../support/native.js';
-import { IS_NIGHTLY } from '../../../support/nightly.js';
 import { inTurn } from '../../../support/turns.js';
 
 const COUNTS = [
@@ -29,7 +28,7 @@ describe.skipIf(await lacksSupervisor())('the processors of a node', () => {
     expect(await outputOf(commands, 4)).toEqual(['2', 'refused']);
   });
 
-  for (const tool of ['cc', 'go', 'rustc', ...(IS_NIGHTLY ? (['javac'] as const) : [])] as const) {
+  for (const tool of ['cc', 'go', 'rustc', 'javac'] as const) {
     inTurn(it.skipIf(lacksTool(tool)))(`run threads in the same order for a seed: ${tool}`, async () => {
       const program = await loadGuest(await buildWith(tool, 'workers', folder));
       const first = await outcomeOf(program, 1, { processors: 4 });
