@@ -108,7 +108,7 @@ export function addRun(program: Command, session: Session): void {
     )
     .option(
       '--holds-threads',
-      'without --processors, give Go programs GOMAXPROCS=2, as older runs with thread pauses did',
+      'replay commands set this; without --processors and stall:at, it gives Go programs GOMAXPROCS=2',
     )
     .option(
       '--tried-files <counts>',

@@ -46,7 +46,7 @@ const MOST_BESIDE_LINE_BYTES = 2 ** 20;
  */
 const STALL_POINTS = 100;
 
-/** With one processor, Go runs no other goroutine while a thread is held in the program's code. */
+/** For schedules without the option `processors`. Otherwise Go runs no other goroutine while a thread is held. */
 const SECOND_PROCESSOR = { GOMAXPROCS: '2' } as const;
 
 /** What a node's next process is started with. */

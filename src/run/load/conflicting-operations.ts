@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { Entered } from '../../core/ports/functions.js';
+import { type Entered, OWN_CODE } from '../../core/ports/functions.js';
 import type { Cues } from '../faults/cues.js';
 import { type Aimed, updateAt } from './aimed.js';
 import type { ClientLoad } from './client-load.js';
@@ -82,9 +82,10 @@ export class ConflictingOperations {
    * Call as the hold begins.
    *
    * @param endUs when the load ends, if that is fixed. A schedule lists no later operation.
-   * @param isOfTour whether the holds are to reach many places. They then get few crashes, and make no way for an audit.
+   * @param sweepsOwnCode whether the holds must reach many places. They then count as one place for crashes, and do not
+   *   end early for an audit.
    */
-  race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY, isOfTour = false): Race {
+  race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY, sweepsOwnCode = false): Race {
     const hold: Hold = {
       node: entered.node,
       holdUs,
@@ -97,7 +98,7 @@ export class ConflictingOperations {
     };
     const { cues } = this.context;
     const { rewrites, syncs } = cues.stepsOf(hold.node);
-    const place = isOfTour ? '' : entered.function;
+    const place = sweepsOwnCode ? OWN_CODE : entered.function;
     let needsAudit = Promise.resolve(false);
     this.holds++;
     void this.during(hold);
@@ -112,7 +113,7 @@ export class ConflictingOperations {
     return {
       entered: { ...entered, release },
       wentOn: () => hold.wentOn,
-      end: async () => (!(await needsAudit) || isOfTour) && (this.hasAnswered || this.holds < MOST_MUTE_HOLDS),
+      end: async () => (!(await needsAudit) || sweepsOwnCode) && (this.hasAnswered || this.holds < MOST_MUTE_HOLDS),
     };
   }
 
