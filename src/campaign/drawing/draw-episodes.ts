@@ -17,8 +17,12 @@ type Nemeses = RunOptions['nemeses'];
 export const EPISODES_IN_A_RUN = 8;
 
 /** The episodes of a large cluster are costly, and few bugs need one. */
-export function episodesFor({ nodes }: Pick<RunOptions, 'nodes'>): number {
-  return nodes > 4 ? EPISODES_IN_A_RUN / 2 : EPISODES_IN_A_RUN;
+export function episodesFor(run: RunOptions): number {
+  return isLarge(run) ? EPISODES_IN_A_RUN / 2 : EPISODES_IN_A_RUN;
+}
+
+function isLarge({ nodes }: Pick<RunOptions, 'nodes'>): boolean {
+  return nodes > 4;
 }
 
 /** The length of an episode, in elections. */
@@ -113,6 +117,9 @@ export class EpisodeDrawer {
     if (target.isVariable && outrunsLog === !this.first.hasTinyLimits) return false;
     // Healing a majority first would add a partition to each of many brief holds.
     if (this.run.heal && (mayStick === false || schedule.some(isHold))) return false;
+    // A race is within one node, and the operations around each hold cost all nodes.
+    if (isLarge(this.run) && !target.sizes().every((nodes) => isLarge({ nodes })) && schedule.some(isHold))
+      return false;
     if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
     return !target.drawsSizes || this.run.nodes === Math.min(nodes, target.system.mostNodes ?? nodes);
   }

@@ -39,7 +39,7 @@ export const SOURCES: readonly Source[] = [
   { name: 'bad-disks',        share: 1,   scenarios: written('disks') },
   { name: 'bad-networks',     share: 1,   scenarios: written('networks') },
   { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8 },
-  { name: 'single-node',      share: 0.4, runs: singleNode, headStart: 0.7 },
+  { name: 'single-node',      share: 0.4, runs: singleNode, headStart: 1 },
   { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
   { name: 'rare-assertions',  share: 8,   runs: rareAssertions },
