@@ -4,7 +4,7 @@ import { MOST_VALUE_BYTES, OFFERS, roamingClient } from './libraries/client.js';
 import { libraryNode, NATIVE_OPTION, sourceOption, UPGRADES } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
-import { raftSteadiness } from './shared/raft-steadiness.js';
+import { etcdSteadiness } from './shared/raft-steadiness.js';
 import { releaseOption } from './shared/releases.js';
 
 const RAW_NODE = 'func (rn *RawNode) BasicStatus()';
@@ -123,7 +123,7 @@ export default defineSystem({
   status: maelstrom.status,
   promises: {
     consistency: 'linearizable',
-    steadiness: raftSteadiness,
+    steadiness: etcdSteadiness,
     catchUpMs: progressMs,
     membershipChangeMs: progressMs,
   },

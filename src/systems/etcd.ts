@@ -12,7 +12,7 @@ import { moveLeader } from './etcd/transfer.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownServerOptions } from './shared/own-server.js';
-import { raftSteadiness } from './shared/raft-steadiness.js';
+import { etcdSteadiness } from './shared/raft-steadiness.js';
 import { DEBIAN, releaseOption } from './shared/releases.js';
 
 const CLIENT_PORT = 2379;
@@ -147,7 +147,7 @@ export default defineSystem({
     // A member serves nothing while it is defragmented. An adapter that builds on this one may lack that option.
     steadiness: ({ election, heartbeat, defragment = 'never' }, nodes) =>
       defragment === 'never'
-        ? raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes)
+        ? etcdSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes)
         : undefined,
   },
   limits: {

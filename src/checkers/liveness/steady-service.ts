@@ -114,6 +114,8 @@ interface CalmPeriod {
   readonly served: Set<Service> | undefined;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
   needlessChanges: number;
+  /** The lowest and the highest term that the quorum has reported. */
+  terms?: Readonly<Record<'from' | 'to', number>>;
   /** The failed reads since an operation succeeded, and when they first went on for longer than an outage may. */
   refusing?: { readonly fromUs: Micros; readonly untilUs: Micros } | undefined;
   refusedTooLongUs?: Micros;
@@ -158,6 +160,7 @@ class SteadyServiceChecker implements ProgressRule {
   private readonly outageUs: Micros;
   private readonly catchUpUs: Micros;
   private readonly backsOff: boolean;
+  private readonly failedElections: number;
   private readonly sparesHeals: boolean;
   private readonly settlesUs: Micros;
   private readonly isSharded: boolean;
@@ -213,6 +216,7 @@ class SteadyServiceChecker implements ProgressRule {
     this.operationTimeoutUs = usFromMs(operationTimeoutMs);
     this.backsOff = backsOff || options.clientsBackOff === true;
     this.sparesHeals = options.sparesHeals === true;
+    this.failedElections = options.failedElections ?? 0;
     this.settlesUs = usFromMs(options.settlesMs ?? 0);
     this.leastAttempts = options.isLean ? LEAST_LEAN_ATTEMPTS : 0;
     this.isSharded = options.sharded === true;
@@ -534,7 +538,8 @@ class SteadyServiceChecker implements ProgressRule {
     if (sinceUs === undefined) return;
     period.waitingUs.delete(service);
     const waitUs = untilUs - sinceUs;
-    const { outageUs } = period;
+    const newTerms = period.terms ? period.terms.to - period.terms.from : 0;
+    const outageUs = period.outageUs + Math.min(newTerms, this.failedElections) * this.electionUs;
     this.longestWaitUs = Math.max(this.longestWaitUs, waitUs);
     if (waitUs <= outageUs || this.attemptsOf(service).inWait < this.leastAttempts) return;
     // On a real machine, report the outage only if the quorum itself left a request unserved late in it. With few
@@ -560,6 +565,7 @@ class SteadyServiceChecker implements ProgressRule {
   private observeStatus(event: StatusEvent): void {
     const { timeUs, node, status } = event;
     this.roles.set(node, status.role);
+    this.countTerms(node, status.term);
     const before = this.leaders.changes;
     this.leaders.observe(event, 'load');
     const { period } = this;
@@ -574,6 +580,13 @@ class SteadyServiceChecker implements ProgressRule {
     const isOneTooMany = isNeedless && period.needlessChanges >= (this.machine ? REAL.needless : 1);
     if (isOneTooMany) this.anomalies.push(this.needlessChange(period, leader, servedFromUs, timeUs));
     else if (period.changes.length === ELECTIONS.inARow) this.anomalies.push(this.tooManyChanges(period, timeUs));
+  }
+
+  private countTerms(node: NodeId, term: number | undefined): void {
+    const { period } = this;
+    if (term === undefined || !period?.quorum.includes(node)) return;
+    const { from = term, to = term } = period.terms ?? {};
+    period.terms = { from: Math.min(from, term), to: Math.max(to, term) };
   }
 
   private needlessChange(period: CalmPeriod, leader: NodeId, servedFromUs: Micros, timeUs: Micros): Anomaly {

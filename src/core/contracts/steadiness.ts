@@ -26,6 +26,11 @@ export interface Steadiness {
    */
   readonly settlesMs?: number;
   /**
+   * How many elections in a row may fail by chance. Each new term, up to this many, lets an outage last one `electionMs`
+   * longer. Default: 0.
+   */
+  readonly failedElections?: number;
+  /**
    * Whether different keys have different leaders. Outages are then also judged per key, and leader changes are not
    * judged. Clients must keep looking for the leader until they time out. Default: false.
    */

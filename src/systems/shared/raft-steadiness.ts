@@ -30,3 +30,15 @@ export function raftSteadiness(
     toleratedStallMs: electionTimeoutMs - heartbeatMs,
   };
 }
+
+/** A streak of this many failed elections for each node of a quorum has a chance of about one in 100,000. */
+const FAILED_ELECTIONS = 12;
+
+/**
+ * The same for etcd's library. Without PreVote, a node restarts its timer at each new term, even if it refuses its vote. So
+ * the only node of a quorum that can win must happen to time out first.
+ */
+export function etcdSteadiness(timeouts: Timeouts, nodes: number): ReturnType<typeof raftSteadiness> {
+  const usual = raftSteadiness(timeouts, nodes);
+  return usual && !timeouts.preVote ? { ...usual, failedElections: FAILED_ELECTIONS * usual.quorum } : usual;
+}

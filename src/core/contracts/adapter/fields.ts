@@ -83,7 +83,7 @@ export const GROUPS = {
     electionMs: called(AMOUNT),
     steadiness: called(
       objectOf({
-        ...each(['quorum', 'electionMs', 'slowElections', 'settlesMs', 'toleratedStallMs'], AMOUNT),
+        ...each(['quorum', 'electionMs', 'slowElections', 'settlesMs', 'failedElections', 'toleratedStallMs'], AMOUNT),
         ...each(['backsOff', 'sharded', 'partialPartitions'], FLAG),
       }),
     ),

@@ -208,6 +208,22 @@ it('outages and needless elections count only once the effects of a fault have e
   }
 });
 
+it.each([
+  [0, 8, 'invalid'],
+  [3, 8, 'invalid'],
+  [24, 1, 'invalid'],
+  [24, 8, 'valid'],
+])('if %i elections may fail, an outage of 8 s that ends in term %i is %s', async (failedElections, term, verdict) => {
+  const outage = [
+    ...RUN,
+    ...served(0, 1000),
+    invoke(1100, 2, 'write'),
+    leads(9000, 'n1', term),
+    ...served(9100, 30_000),
+  ];
+  expect((await judgeWith({ failedElections }, ...outage)).verdict).toBe(verdict);
+});
+
 describe('on a real machine', () => {
   /** With these options, an outage may take 8 s, a sync 166 ms, and a node may be silent for 416 ms. */
   const REAL = { isReal: true, toleratedStallMs: 500 };
