@@ -91,8 +91,8 @@ export interface SimulatorSettings {
   readonly seesFunctions: boolean;
   /** The functions that faults will wait for, as users type them. They are seen in any library. */
   readonly awaitedFunctions: readonly string[];
-  /** Whether a fault begins in the instant of its entry. In older schedules, it begins at the harness's next event. */
-  readonly wakesAtEntries: boolean;
+  /** For older schedules: a fault begins at the harness's next event after its entry, and Rust is read like C++. */
+  readonly keepsOldEntries: boolean;
   /** Whether threads may be held at functions. */
   readonly holdsThreads: boolean;
   /** See the run's option `processors`. */
@@ -189,7 +189,7 @@ const DEFAULTS: Settings = {
   awaitedFunctions: [],
   holdsThreads: false,
   processors: undefined,
-  wakesAtEntries: true,
+  keepsOldEntries: false,
   avoided: new AvoidedPlaces(),
   onBusy: () => {},
   onlooker: undefined,

@@ -61,8 +61,8 @@ export class Sight implements Functions {
     readonly packages: readonly string[] | undefined,
     /** The names that faults wait for, until a function that counts has them. */
     public missing: readonly string[] = [],
-    /** Whether the harness's code goes on as soon as a wait ends. */
-    private readonly wakesHarness = true,
+    /** See the cluster's option of this name. */
+    readonly keepsOldEntries = false,
   ) {}
 
   all(): SeenFunction[] {
@@ -89,7 +89,7 @@ export class Sight implements Functions {
     return new Promise((resolve) => {
       const end = (entered: Entered | undefined): void => {
         if (!waits.delete(wait)) return;
-        if (this.wakesHarness) world.linger();
+        if (!this.keepsOldEntries) world.linger();
         resolve(entered);
       };
       const functions = new Set(wanted.functions);

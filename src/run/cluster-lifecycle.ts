@@ -128,7 +128,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands, avoi
     hasLinuxTcp: options.linuxTcp === true,
     holdsThreads: options.holdsThreads === true,
     processors: options.processors,
-    wakesAtEntries: !predatesRevision18(options),
+    keepsOldEntries: predatesRevision18(options),
     avoided,
     seesFunctions: awaitsFunctions(plan) || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],

@@ -35,9 +35,14 @@ export class ScriptedGuests {
    * @param packages those in which {@link sight} sees functions. Default: there is none.
    * @param onCall learns of each trapped system call
    */
-  constructor(seed = 1, packages?: readonly string[], onCall?: (timeUs: number, node: string, text: string) => void) {
+  constructor(
+    seed = 1,
+    packages?: readonly string[],
+    onCall?: (timeUs: number, node: string, text: string) => void,
+    keepsOldEntries = false,
+  ) {
     const { world } = this;
-    this.sight = packages && new Sight(world, packages);
+    this.sight = packages && new Sight(world, packages, [], keepsOldEntries);
     const nodes = ['n1', 'n2'];
     const random = new Random(seed);
     this.network = new LinkNetwork(world, nodes, random.fork('network'), [2000, 5000]);

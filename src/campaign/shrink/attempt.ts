@@ -17,6 +17,7 @@ import {
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import type { Draw } from '../../run/environment.js';
+import { revisionOfStored } from '../../run/record/corrections.js';
 import { optionsToRepeat, relocated, withDefaultsOf } from '../../run/record/relocated.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { SignsObserver } from '../unusual/observer.js';
@@ -103,7 +104,10 @@ export async function readFailingRun(folder: RunFolder, failure: Failure, fromUs
   const record = { ...whole, checks };
   const recorder = new ScheduleRecorder();
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) recorder.observe(event);
-  return failingRun(relocated(optionsToRepeat(record), record), record, failureOf(failure), recorder);
+  const run = failingRun(relocated(optionsToRepeat(record), record), record, failureOf(failure), recorder);
+  if (!record.virtualTime) return run;
+  const revision = revisionOfStored(record);
+  return { ...run, scheduled: { ...run.scheduled, schedule: { ...run.scheduled.schedule, revision } } };
 }
 
 function failingRun<Options extends RunOptions>(

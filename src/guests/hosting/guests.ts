@@ -79,7 +79,7 @@ export class Guests implements Population {
     const { guest, image } = nodeTraitsOf(options.system);
     const packages = (guest ?? image)?.packages;
     this.functions = options.seesFunctions
-      ? new Sight(world, packages, options.awaitedFunctions, options.wakesAtEntries)
+      ? new Sight(world, packages, options.awaitedFunctions, options.keepsOldEntries)
       : undefined;
     const context = {
       ...surroundings,

@@ -25,7 +25,7 @@ const NEWER_LINUX = 15;
 /** It brought a disk that behaves as ext4 does, another start date, and changes to the built-in systems and their clients. */
 const REVISION_16 = 16;
 
-/** It gave JVMs code locations and an archive of their classes. */
+/** It gave JVMs code locations and an archive of their classes, and moved the locations of async Rust. */
 const REVISION_18 = 18;
 
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
@@ -297,7 +297,8 @@ const CORRECTIONS: readonly Correction[] = [
     revision: REVISION_18,
     what: 'which functions and locks of Rust count, and where an inlined `async fn` begins',
     affects: ({ options }) =>
-      hasNemesisAtFunction(options) || (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
+      hasNemesisAtFunction(options) ||
+      (!predatesRevision18(options) && (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::'))),
   },
   {
     revision: REVISION_18,
@@ -364,6 +365,11 @@ export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): numbe
   if (keepsOlderLinux(options)) return NEWER_LINUX - 1;
   if (predatesRevision16(options)) return REVISION_16 - 1;
   return predatesRevision18(options) ? REVISION_18 - 1 : REVISION;
+}
+
+/** The same for a stored simulated run, whose failure may need the timing of the Assay that stored it. */
+export function revisionOfStored({ revision = 1, options }: RunRecord): number {
+  return Math.min(revision, revisionOfSchedule(options));
 }
 
 function hasNemesisAtFunction({ nemeses }: RunOptions): boolean {

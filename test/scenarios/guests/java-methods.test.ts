@@ -14,6 +14,7 @@ import { runOptions } from 'assay';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findInPath } from '../../../src/backends/process/command.js';
+import { FunctionsObserver } from '../../../src/campaign/observers/functions.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
@@ -24,6 +25,7 @@ import { javaCache } from '../../../src/guests/linux/jvm/cache.js';
 import { loadNative } from '../../../src/guests/linux/load.js';
 import { NativeProcess } from '../../../src/guests/linux/process.js';
 import { workingSupervisor } from '../../../src/guests/linux/supervisor.js';
+import { renderLcov } from '../../../src/results/report/lcov.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -85,7 +87,16 @@ async function observed(options: RunOptions, packages?: string[]) {
     onFunctions: (view: Functions) => views.push(view),
   };
   const record = await performTrial(options, { ...environment, catalogue: { ...catalogue, systems }, ...listeners });
-  return { record, events, ran: views[0]?.names('run'), limits: [...(views[0]?.limits ?? [])] };
+  const observer = new FunctionsObserver();
+  for (const view of views) observer.onFunctions?.(view, undefined);
+  const { functions } = observer.addTo({}, record, races);
+  return {
+    record,
+    events,
+    lcov: functions && renderLcov(functions),
+    ran: views[0]?.names('run'),
+    limits: [...(views[0]?.limits ?? [])],
+  };
 }
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of a Java program', () => {
@@ -173,7 +184,8 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
   inTurn(it)(
     'pause a thread before their monitor, which shows a race, and its schedule makes the same calls',
     async () => {
-      const { record, events } = await observed(runOf(`java -jar ${jar}`, 'cas', 'Races.put'));
+      const { record, events, lcov } = await observed(runOf(`java -jar ${jar}`, 'cas', 'Races.put'));
+      expect(lcov).toMatch(/^SF:kv\/Races\.java$.*^FN:23,kv\/Races\.put$.*^FNDA:1,kv\/Races\.put$/ms);
       expect(record.verdict).toBe('invalid');
       expect(faultEvents(events.filter((event) => event.kind === 'fault'))[0]?.text).toMatch(
         /as it enters `Races\.put` \(Races\.java:23\)$/,

@@ -1,12 +1,13 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { type ShrinkSettings, shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
+import { failureInRun } from '../../../src/campaign/strategies/prove-fix/tried-failures.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
-import { ResultsStore } from '../../../src/results/store/results.js';
+import { ResultsStore, RUN_RECORD_FILE } from '../../../src/results/store/results.js';
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -102,6 +103,19 @@ describe('a failure that a campaign found', () => {
     const { smallest, story, gaveUp } = await shrink({ leftMs: () => (store.names().some(isStored) ? 0 : Infinity) });
     expect(smallest?.runId).not.toBe(found.id);
     expect([story?.runId, gaveUp]).toEqual([smallest?.runId, undefined]);
+  });
+
+  inTurn(it)('gives its schedule the revision with which it was stored', async () => {
+    const { found, store } = await foundOn(simBackend);
+    const folder = store.open(found.id);
+    const stored: object = JSON.parse(readFileSync(folder.file(RUN_RECORD_FILE), 'utf8'));
+    for (const revision of [found.revision, 17, undefined]) {
+      writeFileSync(folder.file(RUN_RECORD_FILE), JSON.stringify({ ...stored, revision }));
+      expect((await readFailingRun(folder, failure)).scheduled.schedule.revision).toBe(revision ?? 1);
+      const options = { ...found.options, nemeses: [], schedule: { faults: [] } };
+      writeFileSync(folder.file(RUN_RECORD_FILE), JSON.stringify({ ...stored, revision, options }));
+      expect((await failureInRun(folder)).options.schedule?.revision).toBe(revision ?? 1);
+    }
   });
 
   inTurn(it)('keeps the trigger that it needs', async () => {

@@ -11,6 +11,7 @@ import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
+import { revisionOfStored } from '../../../run/record/corrections.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
 import { setupOfRun, setupOfSchedule, withFailedOn } from '../../../run/record/setup.js';
 import { withSteps } from '../../changed/decisive-moment.js';
@@ -61,9 +62,10 @@ export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise
   const options = schedule ? { ...own, schedule } : await untilViolation(folder, failure);
   // In real time, no two runs have the same operations.
   const steps = record.virtualTime ? await withSteps(options.schedule, folder, failure) : options.schedule;
+  const timing = record.virtualTime && !steps.shows && { revision: revisionOfStored(record) };
   return {
     failure,
-    options: withFailedOn({ ...options, schedule: { ...steps, shows: failure } }, record),
+    options: withFailedOn({ ...options, schedule: { ...steps, ...timing, shows: failure } }, record),
     failedOn,
     ...(!schedule && { unshrunk: folder }),
   };

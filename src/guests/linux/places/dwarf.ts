@@ -48,7 +48,7 @@ const OBSTACLES = {
   form: { what: 'cannot be read', wayOut: 'Build the program with `-gdwarf-5 -gdwarf32`.' },
 } as const;
 
-export function readDwarf(elf: Elf): Dwarf {
+export function readDwarf(elf: Elf, plainRust = false): Dwarf {
   // The symbols still name the functions, and none of them will count as surely unreached.
   const none = { bodies: [], covers: () => false };
   const size = elf.section('.debug_info')?.size;
@@ -58,7 +58,7 @@ export function readDwarf(elf: Elf): Dwarf {
     const sections = sectionsOf(elf);
     if (sections.info.length === 0) return { ...none, obstacle: OBSTACLES.zstd };
     const { subprograms, ranges, isSplit } = readUnits(sections);
-    const bodies = [...subprograms.values()].flatMap((entry) => bodyOf(entry, subprograms) ?? []);
+    const bodies = [...subprograms.values()].flatMap((entry) => bodyOf(entry, subprograms, plainRust) ?? []);
     if (elf.section('.gnu_debugaltlink')) return { ...none, bodies, obstacle: OBSTACLES.shared };
     const covers = (address: number): boolean => isInside(ranges, address);
     return { bodies, covers, obstacle: isSplit ? OBSTACLES.split : undefined };
@@ -67,7 +67,7 @@ export function readDwarf(elf: Elf): Dwarf {
   }
 }
 
-function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>): Body | undefined {
+function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>, plainRust: boolean): Body | undefined {
   const ranges = rangesOf(entry);
   const [first] = ranges;
   if (!first) return undefined;
@@ -75,15 +75,25 @@ function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>): Body | undefined
   const inlined = entry.calls.map((call): Inlined => {
     const own = rangesOf(call).filter(([from]) => isInside(ranges, from));
     const size = own.reduce((sum, [from, to]) => sum + to - from, 0);
-    return { ...declared(call, all, own), addresses: own.map(([from]) => from), size };
+    return { ...declared(call, all, own, plainRust), addresses: own.map(([from]) => from), size };
   });
   // Without a name, an inlined call could be of any function.
   const isWhole = inlined.every(({ name }) => name !== '');
-  return { ...declared(entry, all, ranges), address: first[0], size: first[1] - first[0], ...(isWhole && { inlined }) };
+  return {
+    ...declared(entry, all, ranges, plainRust),
+    address: first[0],
+    size: first[1] - first[0],
+    ...(isWhole && { inlined }),
+  };
 }
 
 /** An entry refers to the function that it is an instance of, and that to its declaration. */
-function declared(first: Entry, all: ReadonlyMap<number, Entry>, ranges: readonly Range[]): Compiled {
+function declared(
+  first: Entry,
+  all: ReadonlyMap<number, Entry>,
+  ranges: readonly Range[],
+  plainRust: boolean,
+): Compiled {
   const chain = [first];
   for (const { unit, values } of chain) {
     const value = values.get(AT.origin) ?? values.get(AT.specification);
@@ -99,12 +109,12 @@ function declared(first: Entry, all: ReadonlyMap<number, Entry>, ranges: readonl
   const near = first.callsFrom ?? first.values.get(AT.callFile)?.number;
   const guess = near === undefined || text(AT.linkageName) ? undefined : first.unit.files[near];
   // Most of what Rust inlines is of its standard library.
-  const isFar = first.callsFrom === undefined && guess?.endsWith('.rs');
+  const isFar = !plainRust && first.callsFrom === undefined && guess?.endsWith('.rs');
   const name = text(AT.name);
   const kind = (['fn', 'block'] as const).find((each) => name?.startsWith(`{async_${each}#`));
   return {
     name: text(AT.linkageName) ?? scopedName(chain.at(-1) as Entry, name),
-    polls: kind && { kind, ranges },
+    polls: kind && !plainRust ? { kind, ranges } : undefined,
     file: find(AT.file, ({ number }, unit) => unit.files[number]) ?? (isFar ? undefined : guess),
     line: find(AT.line, ({ number }) => number),
   };

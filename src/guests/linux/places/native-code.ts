@@ -26,15 +26,18 @@ const HEADER = /\.(h|hh|hpp|hxx|inc|ipp|tcc)$|\/[^./]*$/;
 const LONGEST_PATH = 300;
 const MOST_EXAMPLES = 3;
 
-/** @param debug the file itself, or its separate debug file */
-export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
+/**
+ * @param debug the file itself, or its separate debug file
+ * @param plainRust whether to read Rust like C++
+ */
+export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: boolean): Code {
   const byAddress = new Map<number, Body>();
   for (const address of unwoundAddresses(elf))
     byAddress.set(address, { name: `${binary}+0x${address.toString(16)}`, address, size: 0 });
   const symbols = [...new Set([elf, debug])].flatMap(symbolBodies);
   for (const body of symbols) byAddress.set(body.address, body);
   const callees = [...byAddress.values()];
-  const dwarf = readDwarf(debug);
+  const dwarf = readDwarf(debug, plainRust);
   // DWARF also describes functions that the linker has dropped, and several that it has folded into one.
   const described = dwarf.bodies.filter(({ address, name }) => name !== '' && byAddress.has(address));
   for (const { address } of described) byAddress.delete(address);
@@ -79,6 +82,7 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
     originOf({ name, file }) {
       if (file !== undefined) return ofSource(file);
       if (STANDARD_FUNCTION.test(name) || (rustMain && name === 'main')) return 'standard';
+      if (plainRust && rustMain && !name.includes('::')) return { library: 'code in C', part: name };
       return originOfName(name, libraries);
     },
     isListed: (name) => !UNNAMED.test(name) && !isNameless(name),
@@ -94,7 +98,8 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
       return [describeUnseen(binary, dwarf, { names, flag, isStripped, isPart: bare.length < counted.length })];
     },
   };
-  return ofRust.size > 0 ? withRust(code, { elf, binary, isRust, hasRustMain: rustMain !== undefined }) : code;
+  if (plainRust || ofRust.size === 0) return code;
+  return withRust(code, { elf, binary, isRust, hasRustMain: rustMain !== undefined });
 }
 
 /** The sources that the file's assertions and panics name. They tell of its libraries even without debug information. */
