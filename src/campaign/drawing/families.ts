@@ -135,10 +135,10 @@ export const FAMILIES: readonly Family[] = [
   { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],    schedules: FAILED_WRITES,    isAlone: true },
   { name: 'maintenance',        weight: 40,  needs: ['program'],                 schedules: MAINTENANCE,      isAlone: true },
   { name: 'changes while down', weight: 30,  needs: ['successor', 'program'],    schedules: CHANGES_WHILE_DOWN, isAlone: true },
-  { name: 'compound faults',    weight: 200, needs: ['successor', 'program'],    schedules: WITHOUT_EPISODES, isAlone: true },
   // The same, for one kind of cluster each.
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
+  { name: 'compound faults',    weight: 200, needs: ['successor', 'messages'],   schedules: WITHOUT_EPISODES, isAlone: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: [...TWINS, ...LASTING_TWINS], isAlone: true },

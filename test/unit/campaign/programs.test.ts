@@ -171,8 +171,9 @@ describe('a hunt of programs', () => {
     // Few runs have a pause, so a shorter hunt would leave the ratio to chance.
     const [warned, calm] = [await hunted(true, { runs: 200 }), await hunted(false, { runs: 200 })];
     const paused = ({ options }: RunRequest) => nemesesOf([options]).includes('pause');
-    const starved = ({ options: { nemeses } }: RunRequest) =>
-      nemeses.length === 1 && 'follow' in (nemeses[0]?.options ?? {});
+    // Only the clients of a sparse load wait so long.
+    const starved = ({ options: { nemeses, operationTimeoutMs } }: RunRequest) =>
+      operationTimeoutMs > 1000 && nemeses.length === 1 && 'follow' in (nemeses[0]?.options ?? {});
     expect(warned.requests.filter(paused).length).toBeGreaterThan(1.5 * calm.requests.filter(paused).length);
     expect([warned.requests.some(starved), calm.requests.some(starved)]).toEqual([true, false]);
   });

@@ -65,7 +65,7 @@ const MINORITIES: DirectedSchedule = [
 
 /** A slow disk prolongs the installation. The restart shows whether the two have replaced each other's files. */
 const MAINTAINED_LAGGARD = [
-  disk({ kind: 'slow', ...ONE, ...FOLLOWER, delay: [10, 20], until: 'end' }, AT_ONCE),
+  disk({ kind: 'slow', ...ONE, ...FOLLOWER, delay: [20, 30], until: 'end' }, AT_ONCE),
   FOLLOWER_LAGS,
   OTHERS_RESTART,
   maintenance({ ...MAINTAINS, ...at('rename') }, AT_ONCE),

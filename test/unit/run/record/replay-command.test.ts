@@ -43,6 +43,7 @@ describe('replayCommand', () => {
       avoids: ['lost:/log'],
       mostFaulty: 0,
       nodeClients: 2,
+      processors: 4,
       startTimeoutMs: 1000,
       // A run derives it from its nemeses, but its record lacks those of the episodes that it left out.
       holdsThreads: true,

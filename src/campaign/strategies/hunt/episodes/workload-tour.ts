@@ -18,8 +18,8 @@ const SHORT = { timeLimitMs: 4000, concurrency: 24 } as const;
 /** Operations a second: for a workload that says how it races, and for the others. */
 const RATES = { racing: 150, usual: 20 } as const;
 
-/** Long enough for the others to take over, and for what the leader has promised its clients to expire. */
-const PAUSED_ELECTIONS = 3;
+/** Long enough for the others to take over. The usual time is also enough for what the leader has promised its clients to expire. */
+const PAUSED_ELECTIONS = { racing: 1.5, usual: 3 } as const;
 
 /** A compaction would end the watches of a node that lags, before they show what its snapshot does to them. */
 const WHOLE_HISTORY = { compactions: '0' } as const;
@@ -81,29 +81,21 @@ async function runOf(
   return tolerable && possible.withEvidence(tolerable);
 }
 
-/** A short and busy run. A follower that lags keeps its clients, and then the leader hangs: at first only in its syncs. */
-const busy: Visit = ({ atHighestRate }, { timing = {} }) => {
-  const elections = (count: number) => asMs(count * electionMsOf(timing));
-  const hang = {
-    target: 'leader',
-    after: 'calm',
-    interval: '1000ms',
-    duration: elections(atHighestRate ? 1.5 : PAUSED_ELECTIONS),
-  };
+/**
+ * A short and busy run. A follower lags, and then the leader is paused. At the usual rate the run can afford more time, so
+ * the leader also hangs in its syncs, and long enough for leases to expire.
+ */
+const busy: Visit = ({ atHighestRate }, target, seed) => {
+  const duration = asMs(PAUSED_ELECTIONS[atHighestRate ? 'racing' : 'usual'] * electionMsOf(target.timing ?? {}));
+  const lag = { kind: 'delay', links: 'one-node', victim: '2', after: 'calm', interval: '300ms', duration: '2500ms' };
+  const atLeader = { target: 'leader', after: 'calm', interval: '1000ms' };
   return {
     workloadOptions: { ...atHighestRate },
     rate: atHighestRate ? RATES.racing : RATES.usual,
     nemeses: [
-      step('packet', {
-        kind: 'delay',
-        links: 'one-node',
-        victim: '2',
-        after: 'calm',
-        interval: '300ms',
-        duration: '2500ms',
-      }),
-      ...(atHighestRate ? [] : [step('disk', { kind: 'slow', ...hang, delay: hang.duration, duration: '1ms' })]),
-      step('pause', hang),
+      ...(target.plain(seed).nodes > 1 ? [step('packet', lag)] : []),
+      ...(atHighestRate ? [] : [step('disk', { ...atLeader, kind: 'slow', delay: duration, duration: '1ms' })]),
+      step('pause', { ...atLeader, duration }),
     ],
   };
 };

@@ -108,8 +108,11 @@ describe('the runs of a server', () => {
     expect(busy).toMatchObject({
       workload: 'watch',
       rate: 150,
-      nemeses: [{ name: 'pause' }, { name: 'partition' }],
+      nemeses: [{ name: 'packet' }, { name: 'pause' }, { name: 'partition' }],
     });
+
+    const alone = await new RunDrawer({ ...RAFT, nodes: 1 }, { ...catalogue, systems }).possible();
+    expect((await tourOfWorkloads({ possible: alone, seed: 1 })).filter(({ run }) => !run)).toEqual([]);
 
     const restarted = runs.filter((run) => run?.nemeses.some(({ name }) => name === 'kill'));
     expect(restarted).toContain(lasting);
