@@ -43,6 +43,14 @@ describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
     expect(logs).toContain('the disk failed: No space left');
   });
 
+  nightly(it)('shows that a long snapshot transfer deposes an idle leader', async () => {
+    const command =
+      'run openraft --workload append --chunk-bytes 1 --snapshot-entries 10 --trailing-entries 0 --time-limit 8s --recovery 10s --seed 1 --nemesis kill:target=leader,rounds=1,interval=4s,duration=3s';
+    const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toContain('without load, the leader was replaced');
+  });
+
   nightly(it)('works with the oldest release', async () => {
     const logs = await logsOfValidRun(`openraft --release 0.9.7 --time-limit 8s --nemesis ${REPLACE}`);
     expect(logs).toContain('installed the snapshot');
