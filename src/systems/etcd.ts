@@ -12,7 +12,7 @@ import { moveLeader } from './etcd/transfer.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownServerOptions } from './shared/own-server.js';
-import { etcdSteadiness } from './shared/raft-steadiness.js';
+import { etcdSteadiness, raftSteadiness } from './shared/raft-steadiness.js';
 import { DEBIAN, releaseOption } from './shared/releases.js';
 
 const CLIENT_PORT = 2379;
@@ -24,6 +24,9 @@ const WAL_FILES = '/assay/data/etcd/member/wal/*.wal';
  * revocation (`FastLeaseKeepAlive`, https://github.com/etcd-io/etcd/pull/20589).
  */
 const STRICT_RENEWALS = /^(bookworm$|trixie$|v?3\.[56]\.)/;
+
+/** The releases that use PreVote by default: 3.5 and later. */
+const WITH_PRE_VOTE = /^(trixie$|3\.([5-9]|\d\d)\.)/;
 
 /** The longest election timeout that etcd accepts: `maxElectionMs` in its embed/config.go. */
 const MAX_ELECTION_MS = 50_000;
@@ -86,6 +89,11 @@ const optionsSchema = z
     message: 'must be at least five heartbeats: etcd does not start otherwise',
   });
 
+/** The version of a user's own etcd is unknown, and so is its default. */
+function surelyHasPreVote({ preVote, release, image, bin }: z.output<typeof optionsSchema>): boolean {
+  return preVote === 'default' ? (image ?? bin) === undefined && WITH_PRE_VOTE.test(release) : preVote === 'true';
+}
+
 /**
  * etcd from its Debian package, its Go module or the user, through the JSON form of its public v3 API
  * (https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/). Keys and values are sent in base64; values are JSON texts. A
@@ -144,11 +152,14 @@ export default defineSystem({
   status: readStatus,
   promises: {
     consistency: 'linearizable',
-    // A member serves nothing while it is defragmented. An adapter that builds on this one may lack that option.
-    steadiness: ({ election, heartbeat, defragment = 'never' }, nodes) =>
-      defragment === 'never'
-        ? etcdSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes)
-        : undefined,
+    steadiness(options, nodes) {
+      const { election, heartbeat, defragment = 'never' } = options;
+      // A member serves nothing while it is defragmented. An adapter that builds on this one may lack that option.
+      if (defragment !== 'never') return undefined;
+      // Passing `preVote` on would also promise service in partial partitions, which we have tested only for the library.
+      const timeouts = { electionTimeoutMs: election, heartbeatMs: heartbeat };
+      return surelyHasPreVote(options) ? raftSteadiness(timeouts, nodes) : etcdSteadiness(timeouts, nodes);
+    },
   },
   limits: {
     leastNodes: 1,

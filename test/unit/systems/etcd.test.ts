@@ -225,3 +225,20 @@ describe("etcd's maintenance", () => {
     expect(started({})).toHaveProperty('env', {});
   });
 });
+
+it.each([
+  [{}, 24],
+  [{ preVote: 'true' }, undefined],
+  [{ release: 'trixie' }, undefined],
+  [{ release: 'v3.5.0' }, undefined],
+  [{ release: '3.7.4', preVote: 'false' }, 24],
+  [{ release: 'bullseye' }, 24],
+  [{ bin: 'etcd' }, 24],
+  [{ image: 'etcd' }, 24],
+  [{ bin: 'etcd', preVote: 'true' }, undefined],
+])('elections may fail in a row only if etcd may lack PreVote: %o', (given, failedElections) => {
+  const promised = (etcd as System).steadiness?.(etcd.options.parse(given), 3);
+  expect(promised?.electionMs).toBe(2000);
+  expect(promised?.failedElections).toBe(failedElections);
+  expect(promised?.partialPartitions).toBeUndefined();
+});
