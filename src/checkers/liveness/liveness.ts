@@ -263,7 +263,7 @@ export class Liveness {
       clientsBackOff,
     };
     if (steadiness && (virtualTime || steadiness.toleratedStallMs !== undefined))
-      return steadyService(this.health, { ...steadiness, ...common });
+      return steadyService(this.health, { ...steadiness, ...common, hidesTerms: system.reportedTerm === 'applied' });
     const isUndeclared = !system.steadiness && !system.electionMs;
     return isUndeclared && virtualTime && reportsLeader
       ? measuredSteadiness(this.health, this.leaderships, common)

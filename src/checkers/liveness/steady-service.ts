@@ -11,6 +11,7 @@ import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../..
 import type { Link } from '../../core/ports/faults.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 import { serviceOf } from './availability.js';
+import { ElectionClock } from './election-clock.js';
 import { ElectionTimes } from './election-times.js';
 import type { Health } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
@@ -39,6 +40,8 @@ export interface SteadyServiceOptions extends Steadiness {
    * need a node that must catch up first. Default: false.
    */
   readonly sparesHeals?: boolean;
+  /** Whether nodes report the term of their last applied entry. Default: false. */
+  readonly hidesTerms?: boolean;
 }
 
 /**
@@ -89,6 +92,8 @@ interface Attempts {
   open: number;
   /** How many began since the latest wait did. */
   inWait: number;
+  /** What the {@link ElectionClock} read when that wait began. */
+  electingUs: Micros;
   endedUs: Micros;
 }
 
@@ -114,8 +119,6 @@ interface CalmPeriod {
   readonly served: Set<Service> | undefined;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
   needlessChanges: number;
-  /** The lowest and the highest term that the quorum has reported. */
-  terms?: Readonly<Record<'from' | 'to', number>>;
   /** The failed reads since an operation succeeded, and when they first went on for longer than an outage may. */
   refusing?: { readonly fromUs: Micros; readonly untilUs: Micros } | undefined;
   refusedTooLongUs?: Micros;
@@ -161,6 +164,8 @@ class SteadyServiceChecker implements ProgressRule {
   private readonly catchUpUs: Micros;
   private readonly backsOff: boolean;
   private readonly failedElections: number;
+  /** Only if elections may fail. */
+  private readonly electionClock: ElectionClock | undefined;
   private readonly sparesHeals: boolean;
   private readonly settlesUs: Micros;
   private readonly isSharded: boolean;
@@ -217,6 +222,7 @@ class SteadyServiceChecker implements ProgressRule {
     this.backsOff = backsOff || options.clientsBackOff === true;
     this.sparesHeals = options.sparesHeals === true;
     this.failedElections = options.failedElections ?? 0;
+    if (this.failedElections > 0) this.electionClock = new ElectionClock(this.electionUs, options.hidesTerms === true);
     this.settlesUs = usFromMs(options.settlesMs ?? 0);
     this.leastAttempts = options.isLean ? LEAST_LEAN_ATTEMPTS : 0;
     this.isSharded = options.sharded === true;
@@ -489,7 +495,7 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   private attemptsOf(service: Service): Attempts {
-    return getOrAdd(this.attempts, service, () => ({ open: 0, inWait: 0, endedUs: 0 }));
+    return getOrAdd(this.attempts, service, () => ({ open: 0, inWait: 0, electingUs: 0, endedUs: 0 }));
   }
 
   private observeInvocation(service: Service, timeUs: Micros): void {
@@ -503,7 +509,9 @@ class SteadyServiceChecker implements ProgressRule {
     if (timeUs < period.fromUs + this.settlesUs) return;
     if (hasPaused) this.endWait(period, service, attempts.endedUs);
     attempts.inWait = period.waitingUs.has(service) ? attempts.inWait + 1 : 1;
-    if (!period.waitingUs.has(service)) period.waitingUs.set(service, timeUs);
+    if (period.waitingUs.has(service)) return;
+    period.waitingUs.set(service, timeUs);
+    attempts.electingUs = this.electionClock?.read(period.quorum, timeUs) ?? 0;
   }
 
   private observeAnswer(service: Service, timeUs: Micros): void {
@@ -538,8 +546,8 @@ class SteadyServiceChecker implements ProgressRule {
     if (sinceUs === undefined) return;
     period.waitingUs.delete(service);
     const waitUs = untilUs - sinceUs;
-    const newTerms = period.terms ? period.terms.to - period.terms.from : 0;
-    const outageUs = period.outageUs + Math.min(newTerms, this.failedElections) * this.electionUs;
+    const electingUs = (this.electionClock?.read(period.quorum, untilUs) ?? 0) - this.attemptsOf(service).electingUs;
+    const outageUs = period.outageUs + Math.min(Math.max(0, electingUs), this.failedElections * this.electionUs);
     this.longestWaitUs = Math.max(this.longestWaitUs, waitUs);
     if (waitUs <= outageUs || this.attemptsOf(service).inWait < this.leastAttempts) return;
     // On a real machine, report the outage only if the quorum itself left a request unserved late in it. With few
@@ -565,7 +573,7 @@ class SteadyServiceChecker implements ProgressRule {
   private observeStatus(event: StatusEvent): void {
     const { timeUs, node, status } = event;
     this.roles.set(node, status.role);
-    this.countTerms(node, status.term);
+    this.electionClock?.observe(event, this.period?.quorum ?? []);
     const before = this.leaders.changes;
     this.leaders.observe(event, 'load');
     const { period } = this;
@@ -580,13 +588,6 @@ class SteadyServiceChecker implements ProgressRule {
     const isOneTooMany = isNeedless && period.needlessChanges >= (this.machine ? REAL.needless : 1);
     if (isOneTooMany) this.anomalies.push(this.needlessChange(period, leader, servedFromUs, timeUs));
     else if (period.changes.length === ELECTIONS.inARow) this.anomalies.push(this.tooManyChanges(period, timeUs));
-  }
-
-  private countTerms(node: NodeId, term: number | undefined): void {
-    const { period } = this;
-    if (term === undefined || !period?.quorum.includes(node)) return;
-    const { from = term, to = term } = period.terms ?? {};
-    period.terms = { from: Math.min(from, term), to: Math.max(to, term) };
   }
 
   private needlessChange(period: CalmPeriod, leader: NodeId, servedFromUs: Micros, timeUs: Micros): Anomaly {

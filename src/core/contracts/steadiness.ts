@@ -27,7 +27,7 @@ export interface Steadiness {
   readonly settlesMs?: number;
   /**
    * How many elections in a row may fail by chance. Each new term, up to this many, lets an outage last one `electionMs`
-   * longer. Default: 0.
+   * longer. With `reportedTerm: 'applied'`, the time without a leader counts instead, up to the same limit. Default: 0.
    */
   readonly failedElections?: number;
   /**

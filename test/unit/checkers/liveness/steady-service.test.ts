@@ -224,6 +224,34 @@ it.each([
   expect((await judgeWith({ failedElections }, ...outage)).verdict).toBe(verdict);
 });
 
+describe('an outage of 8 s', () => {
+  const outage = [...RUN, ...served(0, 1000), invoke(1100, 2, 'write'), ...served(9100, 30_000)];
+  const reports = (node: string, status: StatusEvent['status']): RunEvent => ({
+    kind: 'status',
+    timeUs: 1_050_000,
+    node,
+    status,
+  });
+  const deposed = reports('n1', { up: true, term: 1 });
+
+  it('is not excused by earlier elections, or by the old term of a node that lags', async () => {
+    const earlier = [leads(200, 'n1', 20), reports('n2', { up: true, term: 1 })];
+    expect((await judgeWith({ failedElections: 24 }, ...outage, ...earlier)).anomalies).toMatchObject([
+      { kind: 'outage' },
+    ]);
+  });
+
+  it.each([
+    ['clients learn of the new leader first', [], 24, [deposed, leads(9300, 'n2', 8)]],
+    ['too many elections fail', ['outage'], 3, [deposed, leads(9300, 'n2', 8)]],
+    ['a leader is elected early', ['outage'], 24, [deposed, leads(3000, 'n2', 8)]],
+    ['the leader hangs', ['outage'], 24, [reports('n1', { up: false }), reports('n2', { up: true, leader: 'n1' })]],
+  ])('in which terms are hidden and %s has the violations %j', async (_, kinds, failedElections, statuses) => {
+    const { anomalies } = await judgeWith({ failedElections, hidesTerms: true }, ...outage, ...statuses);
+    expect(anomalies.map(({ kind }) => kind)).toEqual(kinds);
+  });
+});
+
 describe('on a real machine', () => {
   /** With these options, an outage may take 8 s, a sync 166 ms, and a node may be silent for 416 ms. */
   const REAL = { isReal: true, toleratedStallMs: 500 };

@@ -6,6 +6,7 @@ import { find } from '../../../../src/run/catalogue/catalogue.js';
 import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { inTurn } from '../../../support/turns.js';
+import { invoke, phase } from '../../checkers/events.js';
 
 const all = await loadCatalogue('.');
 const raft = find('system', 'raft', all.systems);
@@ -58,4 +59,18 @@ it.each(['sim', 'docker'])('in %s, a withdrawn promise of steady service is name
     caveat: 'not-judged',
     summary: expect.stringContaining('does not promise continuous availability'),
   });
+});
+
+it.each([
+  ['false', 'valid'],
+  ['true', 'invalid'],
+])('with --pre-vote %s, 20 s in which etcd reports no leader and no new term are %s', async (preVote, verdict) => {
+  const system = find('system', 'etcd', all.systems);
+  const systemOptions = system.options.parse({ preVote });
+  const options = runOptions({ system: 'etcd', nodes: 3 });
+  const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName('sim') }, false);
+  const steady = checkers.find(({ name }) => name === 'steady-service');
+  if (steady?.reads !== 'history') throw new Error('etcd promises steady service');
+  for (const event of [phase(0, 'load'), invoke(100, 1, 'write'), phase(20_100, 'heal')]) steady.observe(event);
+  expect(await steady.conclude(0)).toMatchObject({ verdict });
 });
