@@ -4,7 +4,10 @@ import { traitsOf } from './catalogue/catalogue.js';
 import type { RunEnvironment } from './environment.js';
 import { executeRun } from './execute-run.js';
 
-/** Real time after which a simulated run is cut off, whatever its other limits are: faulty nodes may exchange messages without end. */
+/**
+ * Real time after which a simulated run is cut off, whatever its other limits are: faulty nodes may exchange messages
+ * without end. It begins again after each episode, because ten episodes of a correct JVM can take longer.
+ */
 const LONGEST_SIMULATION_MS = 300_000;
 
 /** Performs a further execution of a run, so that the caller can count its time. */
@@ -25,7 +28,15 @@ export function isCutShort({ error, cutOff }: RunRecord, signal: AbortSignal): b
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
   const traits = traitsOf(options.backend, environment.catalogue);
   const given = runsServers(traits) ? undefined : environment.limits?.leftMs;
-  const untilMs = performance.now() + LONGEST_SIMULATION_MS;
+  let untilMs = performance.now() + LONGEST_SIMULATION_MS;
   const leftMs = traits.virtualTime ? () => Math.min(given?.() ?? Infinity, untilMs - performance.now()) : given;
-  return await executeRun(options, { onProgress: () => {}, ...environment, limits: { ...environment.limits, leftMs } });
+  return await executeRun(options, {
+    onProgress: () => {},
+    ...environment,
+    limits: { ...environment.limits, leftMs },
+    onEpisodeEnd(...end) {
+      untilMs = performance.now() + LONGEST_SIMULATION_MS;
+      environment.onEpisodeEnd?.(...end);
+    },
+  });
 }

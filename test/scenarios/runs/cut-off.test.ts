@@ -1,5 +1,5 @@
 import type { HostedNode } from 'assay/plugin';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -33,6 +33,24 @@ function perform(
     ...more,
   });
 }
+
+it.each([
+  { minutes: 4, reason: undefined },
+  { minutes: 6, reason: 'time' },
+])('three episodes of $minutes real minutes each have the cut-off $reason', async ({ minutes, reason }) => {
+  let nowMs = performance.now();
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs++);
+  onTestFinished(() => clock.mockRestore());
+  const nemeses = ['1', '2', '3'].map((episode) => ({
+    name: 'pause',
+    options: { episode, rounds: '1', interval: '100ms', duration: '300ms' },
+  }));
+  const onEvent: TrialEnvironment['onEvent'] = (event) => {
+    if (event.kind === 'fault' && event.phase === 'inject') nowMs += minutes * 60_000;
+  };
+  const record = await perform({ ...RAFT, nemeses, timeLimitMs: 1000 }, {}, { onEvent });
+  expect(record.cutOff?.reason).toBe(reason);
+});
 
 describe('a run that is cut off', () => {
   inTurn(it).each(['raft', 'pbft', 'multiraft', 'parallel-raft'])(
