@@ -3,6 +3,9 @@ import { sumByName } from '../../core/kernel/sum-by-name.js';
 
 const natural = z.number().int().nonnegative();
 
+/** The source of a campaign's first runs. */
+export const STANDARD_SOURCE = 'standard-scenarios';
+
 /** The source whose untried scenarios include the campaign's file operations. */
 export const CRASH_SOURCE = 'crash-points';
 

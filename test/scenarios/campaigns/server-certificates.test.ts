@@ -119,6 +119,13 @@ describe('a certification of a server in the simulator', () => {
     expect(record.classics?.completed?.run).toBe(2);
   });
 
+  it('draws episodes as a hunt does, even if those for its many workloads are as many as it needs', async () => {
+    const { record } = await certified({}, { onlyWorkload: undefined });
+    const { 'standard-scenarios': first, 'missing-evidence': scripted, ...drawn } = record.sources?.bySource ?? {};
+    expect((first?.episodes ?? 0) + (scripted?.episodes ?? 0)).toBeGreaterThanOrEqual(40);
+    expect(Object.values(drawn).reduce((sum, { episodes }) => sum + episodes, 0)).toBeGreaterThanOrEqual(20);
+  });
+
   inTurn(it)('waits for other nodes to serve only under a fault that takes its node away', async () => {
     const { requests } = await certified();
     const steps = requests

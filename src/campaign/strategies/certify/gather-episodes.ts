@@ -3,6 +3,7 @@ import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { STANDARD_SOURCE } from '../../../results/store/sources.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
 import type { CampaignEnvironment } from '../../environment.js';
@@ -12,7 +13,7 @@ import { oneRun, type Peek, type Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
 import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
 import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
-import { foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
+import { episodesNeeded, foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedCampaign } from './plan-campaign.js';
 import { isHarder, loadChosenIn } from './varied-runs.js';
@@ -21,6 +22,12 @@ type Turns = AsyncGenerator<Turn | 'wait'>;
 
 /** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
 const SPARE_TRIES = 2;
+
+/** At least this share of the needed episodes comes from the hunt's sources. Many workloads would otherwise use up all. */
+const DRAWN_SHARE = 0.5;
+
+/** The source under which the episodes of scripts are counted. */
+const SCRIPTED = 'missing-evidence';
 
 /** A campaign gives up once it has this many inconclusive runs, and more of those than of others. */
 const MOST_UNKNOWN = 5;
@@ -103,7 +110,7 @@ export class EpisodeGathering {
   episodesLeft(): number {
     if (this.isOver) return 0;
     const chosen = this.hasBreadth ? 0 : episodesFor(lackOf(this.needs, this.record));
-    const drawn = Math.max(0, this.episodesToBegin() - chosen);
+    const drawn = Math.max(0, this.episodesToBegin() - chosen, this.hasBreadth ? 0 : this.drawnLacking());
     const usualCost = this.begun.cost / this.begun.episodes || 1;
     return this.inProgress() + (chosen * COSTS.scripted + drawn * COSTS.drawn) / usualCost;
   }
@@ -121,7 +128,16 @@ export class EpisodeGathering {
   private episodesToBegin(): number {
     const { record, needs } = this;
     const failed = record.runs.filter((run) => run.episodes !== undefined && run.verdict === 'invalid' && !run.isKnown);
-    return lackOf(needs, record).episodes - this.inProgress() - EPISODES_IN_A_RUN * failed.length;
+    const lacking = lackOf(needs, record).episodes - EPISODES_IN_A_RUN * failed.length;
+    return Math.max(lacking, this.drawnLacking()) - this.inProgress();
+  }
+
+  private drawnLacking(): number {
+    const { sources, shard } = this.record;
+    const drawn = Object.entries(sources?.bySource ?? {})
+      .filter(([name]) => name !== STANDARD_SOURCE && name !== SCRIPTED)
+      .reduce((sum, [, { episodes }]) => sum + episodes, 0);
+    return Math.floor(DRAWN_SHARE * episodesNeeded(this.needs, shard)) - drawn;
   }
 
   private hasEnded(): boolean {
@@ -209,7 +225,7 @@ export class EpisodeGathering {
     };
     const learn: Turn['learn'] = ([run]) => {
       const state = record.classics;
-      if (run) hunt.count(run, 'missing-evidence');
+      if (run) hunt.count(run, SCRIPTED);
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
       const begun = names.slice(0, episodesIn(run.options));
       const isIdle = ({ name, kinds }: Script['classics'][number]) =>

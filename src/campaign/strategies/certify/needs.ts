@@ -68,7 +68,7 @@ export function idleClassics({ leftOut }: Pick<CampaignRecord, 'leftOut'>): stri
   return CLASSIC_NAMES.filter((name) => leftOut.includes(foundNoMoment(name)));
 }
 
-function episodesNeeded({ episodes }: Needs, shard: Shard | undefined): number {
+export function episodesNeeded({ episodes }: Needs, shard: Shard | undefined): number {
   return Math.ceil(episodes / (shard?.of ?? 1));
 }
 

@@ -3,7 +3,7 @@ import { isFileOperation } from '../../../../core/ports/file-operations.js';
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import { triedFilesOf } from '../../../../results/store/file-operations.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import { type Sources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
+import { type Sources, type SourcesPart, STANDARD_SOURCE, sumOfSources } from '../../../../results/store/sources.js';
 import { find } from '../../../../run/catalogue/catalogue.js';
 import type { RunSummary } from '../../../run-summary.js';
 import { Avoidance } from '../avoidance.js';
@@ -16,8 +16,6 @@ import type { Opening } from './opening.js';
 import { type Plan, planOf, RunPlanner } from './run-planner.js';
 import { sourcesFor } from './sources.js';
 import { type Origin, tallyPlanned, tallyRun } from './tally.js';
-
-const STANDARD = 'standard-scenarios';
 
 /**
  * Run n learns from the runs up to n - lag, and waits for them. So a seed gives the same runs on any number of threads. The
@@ -65,7 +63,7 @@ export class EpisodeSearch implements Search {
     this.hunt.drawer.target.showsFunctions = this.settled.showsFunctions;
     if (number > this.opening.measuring && !this.isSurveyed) await this.survey();
     const standard = await this.opening.draw(number, seed, classics, sources.startCost);
-    const { run, origins } = standard ? planOf(STANDARD, standard.run) : await this.plan(number, seed, sources);
+    const { run, origins } = standard ? planOf(STANDARD_SOURCE, standard.run) : await this.plan(number, seed, sources);
     const left = number === this.opening.measuring ? run : await avoidance.ofWholeRun(number, seed, run);
     if (standard && left.nemeses.length === run.nemeses.length)
       classics.expect(
