@@ -34,7 +34,7 @@ export interface Plan {
 }
 
 interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
-  /** Shards begin with different workloads. */
+  /** Shards begin with different workloads and sizes. */
   readonly shard: number;
   /** Leaves out what would repeat a failure. */
   readonly avoiding: (run: RunOptions) => Promise<RunOptions>;
@@ -76,7 +76,8 @@ export class RunPlanner {
     // A scenario may have asked for another size than the one that was due.
     const shareUsed = (size: number): number =>
       (sources.tried[`${size} nodes`] ?? 0) / sizes.filter((each) => each === size).length;
-    const [nodes = plain.nodes] = sizes.toSorted((left, right) => shareUsed(left) - shareUsed(right));
+    const inTurn = [...sizes.slice(given.shard % sizes.length), ...sizes];
+    const [nodes = plain.nodes] = inTurn.sort((left, right) => shareUsed(left) - shareUsed(right));
     this.outline = { nodes, workload };
     this.random = new Random(given.seed).fork('sources');
   }
@@ -161,10 +162,10 @@ export class RunPlanner {
 
 function leastTriedFirst<Item extends Counted>(
   items: readonly Item[],
-  { headStart }: Source,
+  { isOrdered }: Source,
   { random, tried }: SourceContext,
 ): Item[] {
-  return (headStart ? items : random.shuffle(items)).toSorted((left, right) => {
+  return (isOrdered ? items : random.shuffle(items)).toSorted((left, right) => {
     const others = namesOf(right).map(tried);
     return (
       namesOf(left)

@@ -10,8 +10,10 @@ export interface Source {
   readonly name: string;
   /** Its part of the CPU time, relative to the other sources that have something for the cluster. */
   readonly share: number;
-  /** So many of its episodes do not count against that share, and so come early. It then offers the most promising first. */
+  /** So many of its episodes do not count against that share, and so come early. */
   readonly headStart?: number;
+  /** Whether it lists the most promising first. Default: equally tried scenarios come in a random order. */
+  readonly isOrdered?: true;
   /** The search takes the least tried one that is possible. */
   scenarios?(context: SourceContext): readonly Scenario[] | Promise<readonly Scenario[]>;
   runs?(context: SourceContext): Promise<readonly WholeRun[]>;

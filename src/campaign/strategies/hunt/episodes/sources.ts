@@ -26,19 +26,19 @@ const CHOSEN: Source = {
 /** Where the episodes of a server come from, after the standard scenarios. The manual describes each source. */
 // biome-ignore format: a table
 export const SOURCES: readonly Source[] = [
-  { name: 'compound-faults',  share: 8,   scenarios: compound, headStart: 20 },
+  { name: 'compound-faults',  share: 6,   scenarios: compound, headStart: 18, isOrdered: true },
   { name: 'faults-in-states', share: 3,   scenarios: faultsInStates },
-  { name: 'many-faults',      share: 3,   scenarios: manyFaults, headStart: 1.5 },
+  { name: 'many-faults',      share: 3,   scenarios: manyFaults, headStart: 3, isOrdered: true },
   { name: 'lagging-nodes',    share: 3,   scenarios: written('laggards') },
   { name: 'leader-changes',   share: 3,   scenarios: written('leaders') },
-  { name: CRASH_SOURCE,       share: 3,   scenarios: written('files') },
+  { name: CRASH_SOURCE,       share: 3,   scenarios: written('files'), headStart: 3 },
   { name: 'operator-actions', share: 3,   scenarios: written('operators') },
-  { name: 'thread-pauses',    share: 5,   scenarios: written('threads'), headStart: 3 },
+  { name: 'thread-pauses',    share: 5,   scenarios: written('threads'), headStart: 3, isOrdered: true },
   { name: 'member-changes',   share: 2,   scenarios: written('members') },
-  { name: 'variations',       share: 2,   scenarios: variations, headStart: 1.5 },
+  { name: 'variations',       share: 2,   scenarios: variations, headStart: 1.5, isOrdered: true },
   { name: 'bad-disks',        share: 1,   scenarios: written('disks') },
   { name: 'bad-networks',     share: 1,   scenarios: written('networks') },
-  { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8 },
+  { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8, isOrdered: true },
   { name: 'single-node',      share: 0.4, runs: singleNode, headStart: 1 },
   { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
