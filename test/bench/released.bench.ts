@@ -6,7 +6,7 @@ import { type Bug, loadBugs } from './released/bug.js';
 import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
 import { type Choice, choose, USAGE } from './released/choice.js';
 import { SET_ASIDE } from './released/lot.js';
-import { describeScore, describeTotal, episodesOf, type Score, scoreOf } from './released/score.js';
+import { describeScore, describeTotal, episodesOf, type Score, scoreOf, tableOfSources } from './released/score.js';
 import { flawOf } from './released/show.js';
 
 /** Measures how soon default campaigns report [bugs that production systems have released](released/README.md). */
@@ -38,13 +38,14 @@ async function show({ bugs, checkout }: Choice, results: string): Promise<void> 
   }
 }
 
-/** Prints each release as soon as its campaigns have ended. Returns the scores by the name of the bug. */
+/** Prints each release as soon as its campaigns have ended, and then the sources. Returns the scores by the name of the bug. */
 async function measure(
   mode: 'hunt' | 'certify',
-  { bugs, seeds, checkout, limitS }: Choice,
+  { bugs, seeds, without, checkout, limitS }: Choice,
   results: string,
 ): Promise<Map<string, Score[]>> {
   const rows = new Map<string, Score[]>();
+  const all: MeasuredCampaign[] = [];
   console.log('CPU time until the report, and in brackets the number of runs with the trigger.');
   printRow(
     '',
@@ -57,8 +58,9 @@ async function measure(
       const campaigns: MeasuredCampaign[] = [];
       for (const seed of seeds)
         campaigns.push(
-          await measureCampaign({ mode, system, release, seed, checkout, limitS: limitS(system) }, results),
+          await measureCampaign({ mode, system, release, seed, without, checkout, limitS: limitS(system) }, results),
         );
+      all.push(...campaigns);
       printRow(
         'episodes per CPU minute',
         campaigns.map(({ record, cpuS }) => ((60 * episodesOf(record)) / cpuS).toFixed(1)),
@@ -73,6 +75,8 @@ async function measure(
       process.exitCode = 1;
     }
   }
+  console.log();
+  for (const [title = '', ...cells] of tableOfSources(all.map(({ record }) => record))) printRow(title, cells);
   return rows;
 }
 

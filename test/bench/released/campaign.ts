@@ -21,6 +21,7 @@ export interface CampaignRequest {
   readonly release: string;
   readonly seed: number;
   readonly limitS: number;
+  readonly without?: string | undefined;
   readonly checkout: string;
 }
 
@@ -40,8 +41,11 @@ interface Times {
 /** Written last, so it also marks a campaign as complete. */
 const TIMES_FILE = 'times.json';
 const POLL_MS = 500;
-/** A budget is real time. This much more than the limit leaves the end to the limit, also on a busy machine. */
-const SLACK = 20;
+/**
+ * A budget is real time. This much more than the limit leaves the end to the limit, also on a busy machine. Still more
+ * would change the hunt, which fits the runs of a library to its budget.
+ */
+const SLACK = 4;
 
 /**
  * Performs a campaign in a folder of its own under `results`, unless that folder has it already.
@@ -49,10 +53,11 @@ const SLACK = 20;
  * @throws Error if the release cannot be built, or Assay fails
  */
 export async function measureCampaign(request: CampaignRequest, results: string): Promise<MeasuredCampaign> {
-  const { mode, system, release, seed, limitS } = request;
+  const { mode, system, release, seed, limitS, without } = request;
+  const limit = Number.isFinite(limitS) ? `-${limitS}s` : '';
   const folder = join(
     results,
-    `${mode}-${system}-${release}-seed-${seed}${Number.isFinite(limitS) ? `-${limitS}s` : ''}`,
+    `${mode}-${system}-${release}-seed-${seed}${limit}${without ? `-without-${without}` : ''}`,
   );
   const file = join(folder, TIMES_FILE);
   if (!existsSync(file)) {
@@ -83,10 +88,11 @@ async function build({ system, release, checkout }: CampaignRequest, folder: str
 }
 
 async function perform(
-  { mode, system, release, seed, limitS, checkout }: CampaignRequest,
+  { mode, system, release, seed, limitS, without, checkout }: CampaignRequest,
   folder: string,
 ): Promise<Times> {
   const own = mode === 'hunt' ? ['--budget', `${SLACK * limitS}s`] : ['--profile', 'quick'];
+  if (without) own.push('--without', without);
   const flags = ['--release', release, '--backend', 'sim', '--seed', `${seed}`, '--jobs', '1', '--results', 'results'];
   const command = [join(checkout, 'dist/src/cli/main.js'), mode, system, ...flags, ...own];
   const assay = execa(process.execPath, command, { cwd: folder, reject: false, all: true, env: { NO_COLOR: '1' } });
@@ -105,6 +111,8 @@ async function perform(
   const { all, exitCode = 255 } = await assay;
   writeFileSync(join(folder, 'output.txt'), all);
   if (!isInterrupted && exitCode > 2) throw new Error(`Assay failed. See ${join(folder, 'output.txt')}`);
+  if (!isInterrupted && mode === 'hunt')
+    throw new Error(`The hunt ended after only ${times.cpuS.toFixed(0)} CPU s. Is the machine too busy? See ${folder}`);
   return times;
 }
 

@@ -5,7 +5,7 @@ import { WORKING_TREE } from '../measure-program.js';
 import type { Bug } from './bug.js';
 
 export const USAGE = `usage: npm run bench -- released [hunt | certify | show] [--systems NAME,…] [--bugs NAME,…] [--with-set-aside]
-                                 [--seeds 1,2,3] [--minutes 4] [--assay CHECKOUT] [--results FOLDER]`;
+                                 [--seeds 1,2,3] [--minutes 4] [--without SOURCE] [--assay CHECKOUT] [--results FOLDER]`;
 
 const MODES = ['hunt', 'certify', 'show'] as const;
 const IN_JAVA = ['zookeeper', 'ratis'];
@@ -14,6 +14,8 @@ export interface Choice {
   readonly mode: (typeof MODES)[number];
   readonly bugs: readonly Bug[];
   readonly seeds: readonly number[];
+  /** A source of episodes that the hunts leave out. */
+  readonly without: string | undefined;
   /** The built checkout whose CLI is measured. */
   readonly checkout: string;
   readonly results: string | undefined;
@@ -32,6 +34,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
       bugs: text,
       seeds: text,
       minutes: text,
+      without: text,
       assay: text,
       results: text,
       'with-set-aside': { type: 'boolean' },
@@ -40,6 +43,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
   const named = positionals.join(' ') || 'hunt';
   const mode = MODES.find((each) => each === named);
   if (!mode) throw new Error(`There is no mode "${named}". ${didYouMean(named, MODES)}`);
+  if (values.without !== undefined && mode !== 'hunt') throw new Error('--without is only for hunts.');
 
   const seeds = values.seeds ?? (mode === 'hunt' ? '1,2,3' : '1');
   if (!/^\d+(,\d+)*$/.test(seeds)) throw new Error(`--seeds takes whole numbers such as 1,2,3, not "${seeds}".`);
@@ -57,6 +61,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
     mode,
     bugs,
     seeds: [...new Set(seeds.split(',').map(Number))],
+    without: values.without,
     checkout: resolve(values.assay ?? WORKING_TREE),
     results: values.results && resolve(values.results),
     limitS: (system) => 60 * (minutes ?? usualMinutes) * (IN_JAVA.includes(system) ? 2 : 1),

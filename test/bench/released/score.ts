@@ -1,5 +1,7 @@
 import { isOfLine, signOfFunction } from '../../../src/campaign/unusual/signs.js';
+import { groupBy } from '../../../src/core/kernel/maps.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import type { SourceTally } from '../../../src/results/store/sources.js';
 import { runsIn } from '../../../src/results/verdict/tally.js';
 import type { Bug } from './bug.js';
 import type { MeasuredCampaign } from './campaign.js';
@@ -40,6 +42,17 @@ export function episodesOf({ search, runs, tally = [] }: CampaignRecord): number
   const isJudged = ({ verdict }: { readonly verdict: string }): boolean => verdict !== 'unknown';
   const played = search?.episodes ?? runs.filter(isJudged).reduce((sum, { episodes = 0 }) => sum + episodes, 0);
   return played || runsIn(tally, isJudged) + (search?.laterSchedules ?? 0);
+}
+
+/** A row of titles, and a row for each source of episodes with its sums over all campaigns. */
+export function tableOfSources(records: readonly Pick<CampaignRecord, 'sources'>[]): string[][] {
+  const tallies = records.flatMap(({ sources }) => Object.entries(sources?.bySource ?? {}));
+  const rows = [...groupBy(tallies, ([name]) => name)].map(([name, own]) => {
+    const sum = (amountOf: (tally: SourceTally) => number): string =>
+      own.reduce((total, [, tally]) => total + amountOf(tally), 0).toFixed(0);
+    return [name, sum((each) => each.episodes), sum((each) => each.newCoverage), sum((each) => each.finds.length)];
+  });
+  return rows.length > 0 ? [['source', 'episodes', 'new coverage', 'new failures'], ...rows] : [];
 }
 
 /** "37 s (2)" for a report after 37 s and two runs with the trigger. */

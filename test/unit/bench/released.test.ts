@@ -6,9 +6,10 @@ import { signOfFunction, signOfLine } from '../../../src/campaign/unusual/signs.
 import { emptyTally } from '../../../src/campaign/unusual/tally.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
+import { sumOfSources } from '../../../src/results/store/sources.js';
 import type { Bug } from '../../bench/released/bug.js';
 import { choose } from '../../bench/released/choice.js';
-import { describeTotal, episodesOf, scoreOf, triggersIn } from '../../bench/released/score.js';
+import { describeTotal, episodesOf, scoreOf, tableOfSources, triggersIn } from '../../bench/released/score.js';
 import { wasLogged } from '../../bench/released/violations.js';
 import { quickAssay } from '../../support/quick-assay.js';
 
@@ -25,6 +26,11 @@ describe('the choice of released bugs', () => {
     expect(names('--systems', 'a')).toEqual(['a-1']);
     expect(names('--systems', 'a', '--with-set-aside')).toEqual(['a-1', 'a-2']);
     expect(() => names('--bugs', 'a-1,a-2')).toThrow('--with-set-aside');
+  });
+
+  it('switches a source off only in hunts', () => {
+    expect(chosen('--without', 'variations').without).toBe('variations');
+    expect(() => chosen('certify', '--without', 'variations')).toThrow('only for hunts');
   });
 
   it('hunts with three seeds, twice as long in Java, and certifies once to the end', () => {
@@ -110,4 +116,9 @@ it('unknown runs add nothing to the episodes of a campaign', () => {
   const rows = ['valid', 'invalid', 'unknown'].map((verdict) => ({ verdict, episodes: 8, runs: 3 }));
   expect(episodesOf({ runs: rows } as unknown as CampaignRecord)).toBe(16);
   expect(episodesOf({ runs: [], tally: rows } as unknown as CampaignRecord)).toBe(6);
+});
+
+it('the table of sources counts a failure once for each campaign that found it', () => {
+  const sources = sumOfSources([{ bySource: { variations: { episodes: 3, newCoverage: 5, finds: ['stale-read'] } } }]);
+  expect(tableOfSources([{ sources }, {}, { sources }]).slice(1)).toEqual([['variations', '6', '10', '2']]);
 });
