@@ -2,15 +2,17 @@ import { randomUUID } from 'node:crypto';
 import {
   closeSync,
   existsSync,
-  fsyncSync,
   openSync,
   readdirSync,
   realpathSync,
   renameSync,
   rmSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs';
 import { extname, join, posix, relative } from 'node:path';
+import { hashOfFile, textOf } from '../../../backends/build/file-hashes.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { makeFolder, statOf } from '../../../core/reading/files.js';
@@ -19,12 +21,17 @@ import { makeFolder, statOf } from '../../../core/reading/files.js';
 export const SEEN_CACHE = '/assay/java';
 
 /** Each build of a program leaves about 100 MB. An entry stays if it is among those last used, or was used recently. */
-const KEPT = { entries: 12, ms: 600_000 } as const;
+const KEPT = { entries: 18, ms: 600_000 } as const;
 
 /** How long to wait for a file that another thread is writing. That thread may have been ended. */
 const PATIENCE_MS = 60_000;
 
 const LONG_AGO = new Date('2024-01-01');
+
+/** The hash that a file had when it was written lies next to it. */
+const HASH_SUFFIX = '-sha256';
+
+const hashes = new Map<string, string>();
 
 /** The folder for what Assay makes for JVMs. */
 export function javaCache(): string {
@@ -39,22 +46,21 @@ export function seenInCache(path: string): string {
 }
 
 /**
- * The path of a file in {@link javaCache}, which is written first if it is missing.
+ * The path of a file in {@link javaCache}, which is written first if it is missing or damaged.
  *
  * @param write gets a descriptor. It must write the same bytes whoever calls it.
  * @param isAnew whether to write a file that exists
  */
 export function cachedFile(name: string, write: (output: number) => void, isAnew = false): string {
   const path = join(javaCache(), name);
-  while (!existsSync(path) && isBeingWritten(name)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
-  if (isAnew || !existsSync(path)) {
+  while (!isIntact(path) && isBeingWritten(name)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  if (isAnew || !isIntact(path)) {
     const draft = `${path}.${randomUUID()}.${process.pid}`;
     const output = openSync(draft, 'w');
     try {
       deleteUnused();
       write(output);
-      // A power failure must not leave a part of the file under its name.
-      fsyncSync(output);
+      writeFileSync(path + HASH_SUFFIX, hashOfFile(draft));
       renameSync(draft, path);
     } finally {
       closeSync(output);
@@ -62,7 +68,17 @@ export function cachedFile(name: string, write: (output: number) => void, isAnew
     }
   }
   markUsed(path);
+  markUsed(path + HASH_SUFFIX);
   return path;
+}
+
+/** A JVM does not check its archive. With a damaged one, it crashes or computes nonsense. */
+function isIntact(path: string): boolean {
+  const status = statOf(path);
+  if (!status) return false;
+  // Each use renews the ctime, so `hashOfFile` alone would read the file at every start.
+  const stamp = `${path} ${status.ino} ${status.birthtimeMs} ${status.size} ${status.mtimeMs}`;
+  return getOrAdd(hashes, stamp, () => hashOfFile(path)) === textOf(path + HASH_SUFFIX);
 }
 
 /** Keeps an entry of {@link javaCache} from being deleted. It renews the entry's ctime, which a node cannot see. */

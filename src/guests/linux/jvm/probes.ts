@@ -1,21 +1,11 @@
 // Keeps the rewritten copies of a JVM's classes in the cache. ../places/java/README.md has the design.
 import { createHash } from 'node:crypto';
-import {
-  copyFileSync,
-  existsSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashOfFile, hashOfValue } from '../../../backends/build/file-hashes.js';
 import { packageFolder, runsFromSource } from '../../../backends/package-files.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { cachedOnDisk } from '../../../core/modules/disk-cache.js';
-import { statOf } from '../../../core/reading/files.js';
 import { PROBES_SOURCE } from '../build.js';
 import type { FoundFile } from '../places/java/class-path.js';
 import { probeJar } from '../places/java/insert-probes.js';
@@ -45,7 +35,7 @@ interface Stored {
   readonly paths: readonly string[];
   readonly modules: readonly string[];
   /** Of all its files, by their names. */
-  readonly sizes: Readonly<Record<string, number>>;
+  readonly hashes: Readonly<Record<string, string>>;
 }
 
 const known = new Map<string, Stored>();
@@ -97,8 +87,10 @@ function store(files: readonly FoundFile[], choice: JavaChoice, library: string)
   const hash = createHash('sha256').update(`${process.arch} ${hashOfFile(PROBES_SOURCE)} ${paths} ${modules}`);
   for (const [, content] of contents) hash.update(content);
   const key = hash.digest('hex').slice(0, 16);
-  const sizes = Object.fromEntries(contents.map(([name, content]) => [name, Buffer.byteLength(content)]));
-  const stored: Stored = { key, paths, modules, sizes: { ...sizes, [PROBE_FILES.library]: statSync(library).size } };
+  const hashes = Object.fromEntries(
+    contents.map(([name, content]) => [name, createHash('sha256').update(content).digest('hex')]),
+  );
+  const stored: Stored = { key, paths, modules, hashes: { ...hashes, [PROBE_FILES.library]: hashOfFile(library) } };
   if (damagedIn(stored).length === 0) return stored;
   deleteUnused();
   const draft = mkdtempSync(`${folderOf(key)}.`);
@@ -126,10 +118,10 @@ function publish(draft: string, stored: Stored): void {
   }
 }
 
-/** The files that are missing or cut off, as after a cleaning of the temporary folder, or a power failure. */
-function damagedIn({ key, sizes }: Stored): string[] {
+/** The files that are missing or changed, as after a cleaning of the temporary folder, or a power failure. */
+function damagedIn({ key, hashes }: Stored): string[] {
   const folder = folderOf(key);
-  return Object.keys(sizes).filter((name) => statOf(join(folder, name))?.size !== sizes[name]);
+  return Object.keys(hashes).filter((name) => hashOfFile(join(folder, name)) !== hashes[name]);
 }
 
 function folderOf(key: string): string {

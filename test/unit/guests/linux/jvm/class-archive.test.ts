@@ -40,6 +40,16 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
       expect(readFileSync(file).equals(bytes)).toBe(true);
     });
 
+    it.each<[string, (bytes: Buffer) => Buffer]>([
+      ['empty', () => Buffer.of()],
+      ['overwritten after its header', (bytes) => bytes.fill(0xff, 2 ** 16)],
+    ])('has the same events if the archive in the cache is %s', async (_, damage) => {
+      const intact = await run('-cp all.jar');
+      const file = pathOnMachine({}, intact.archive as string);
+      writeFileSync(file, damage(readFileSync(file)));
+      expect(await run('-cp all.jar')).toEqual(intact);
+    });
+
     it.each(['-cp all.jar', '-XX:+UseG1GC --add-opens java.base/java.io=ALL-UNNAMED -cp absent.jar:all.jar:classes'])(
       'takes its classes and those of the JDK from the archive, without a remark: %s',
       async (options) => {

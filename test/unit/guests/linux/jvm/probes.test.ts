@@ -43,9 +43,11 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
       expect((await run(script)).log).toEqual(usual.log);
     });
 
-    it('has the same events after its files in the cache were deleted or cut off', async () => {
+    it('has the same events after its files in the cache were deleted, cut off or overwritten', async () => {
       rmSync(join(cached, PROBE_FILES.library));
       truncateSync(join(cached, '0'));
+      const jar = join(cached, PROBE_FILES.jar);
+      writeFileSync(jar, readFileSync(jar).fill(0));
       expect(await run('java Probed')).toEqual(usual);
     });
 
