@@ -81,7 +81,7 @@ class CodeSearch {
       if (PYTHON.test(name)) this.python.interpreters.push(file);
       if (name === 'java') for (const part of runtimeOf(file).filter(isFile)) this.parts.set(part, [part]);
       if (headOf(file).startsWith('\x7fELF')) await this.followBinary(file);
-      else if (/\.jar$/i.test(name)) for (const path of await classPathOf(file)) this.addPath(resolve(path), '-cp');
+      else if (/\.jar$/i.test(name)) for (const path of classPathOf(file)) this.addPath(resolve(path), '-cp');
       else if (name.endsWith('.dll')) this.addFolder(dirname(file), /\.(dll|so)$/, 0);
       else if (!headOf(file).includes('\0')) this.followScript(file);
     }

@@ -2,10 +2,10 @@
 // depend on which run came first.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { contentOf, manifestValue, readJar } from '../../../backends/build/jar.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
 import { isFile } from '../../../core/reading/files.js';
 import { attributeOf, type ClassFile, readClass } from '../places/java/class-file.js';
-import { contentOf, manifestValue, readJar } from '../places/java/jar.js';
 import { runtimeClasses } from './runtime-classes.js';
 
 /** An archive of fewer classes does not earn back its cost. Beyond the most, those far from the main class are left out. */

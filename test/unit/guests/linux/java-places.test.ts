@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { entryOf, type JarEntry, readJar, writeJar } from '../../../../src/backends/build/jar.js';
 import { OPCODE } from '../../../../src/guests/linux/places/java/bytecode.js';
 import {
   ACCESS,
@@ -10,7 +11,6 @@ import {
   withLength,
   writeClass,
 } from '../../../../src/guests/linux/places/java/class-file.js';
-import { entryOf, type JarEntry, readJar, writeJar } from '../../../../src/guests/linux/places/java/jar.js';
 import { chooseClasses } from '../../../../src/guests/linux/places/java/own-classes.js';
 import { rewrite } from '../../../../src/guests/linux/places/java/rewrite.js';
 import { buildFolder } from '../../../support/native.js';

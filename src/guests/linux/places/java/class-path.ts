@@ -1,7 +1,7 @@
 // The classes in the jars and folders of a class path.
 import { readFileSync } from 'node:fs';
+import { contentOf, entryOf, type JarEntry, manifestValue, readJar, writeJar } from '../../../../backends/build/jar.js';
 import { orUndefined } from '../../../../core/kernel/thrown.js';
-import { contentOf, entryOf, type JarEntry, manifestValue, readJar, writeJar } from './jar.js';
 
 const CLASS = /\.class$/;
 

@@ -1,4 +1,6 @@
 // Inserts calls into a method, and moves all that refers to its instructions.
+
+import { entryOf, writeJar } from '../../../../backends/build/jar.js';
 import { jumpsOf, type Method, OPCODE } from './bytecode.js';
 import {
   ACCESS,
@@ -14,7 +16,6 @@ import {
   writeClass,
 } from './class-file.js';
 import { type Frame, objectType, readFrames, withLocal, writeFrames } from './frames.js';
-import { entryOf, writeJar } from './jar.js';
 
 /** Native methods, which supervisor/java/probes.c implements. */
 const PROBE: MethodReference = { owner: 'assay/Probe', name: 'pass', descriptor: '(S)V' };

@@ -1,7 +1,6 @@
 // Reads and writes jars (PKWARE's APPNOTE). A JVM starts in the middle of a turn, so this is synchronous, unlike yauzl.
 import { crc32, inflateRawSync } from 'node:zlib';
-import { orUndefined } from '../../../../core/kernel/thrown.js';
-import { wordAt } from '../elf.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 
 const SIGNATURE = {
   local: 'PK\x03\x04',
@@ -43,7 +42,7 @@ export function readJar(bytes: Buffer): Jar {
   if (last < 0) throw new RangeError('it is not a jar');
   const end64 = last - BYTES.locator - BYTES.end64;
   const [end, length, offset] = has(SIGNATURE.end64, end64)
-    ? [end64, wordAt(bytes, end64 + 40), wordAt(bytes, end64 + 48)]
+    ? [end64, longAt(bytes, end64 + 40), longAt(bytes, end64 + 48)]
     : [last, bytes.readUInt32LE(last + 12), bytes.readUInt32LE(last + 16)];
   // Offsets may or may not count the prefix.
   const base = end - length - offset;
@@ -74,13 +73,17 @@ export function readJar(bytes: Buffer): Jar {
   return { prefix: bytes.subarray(0, first), entries };
 }
 
+function longAt(bytes: Buffer, at: number): number {
+  return Number(bytes.readBigUInt64LE(at));
+}
+
 /** Replaces each mark of Zip64 with its number from the extra fields. Some tools store even small numbers there. */
 function widened(values: readonly number[], extra: Buffer): readonly number[] {
   if (!values.includes(ZIP64.mark)) return values;
   let at = 0;
   while (extra.readUInt16LE(at) !== ZIP64.tag) at += 4 + extra.readUInt16LE(at + 2);
   let taken = 0;
-  return values.map((value) => (value === ZIP64.mark ? wordAt(extra, at + 4 + 8 * taken++) : value));
+  return values.map((value) => (value === ZIP64.mark ? longAt(extra, at + 4 + 8 * taken++) : value));
 }
 
 /** @throws RangeError if it is malformed */
