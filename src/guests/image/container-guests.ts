@@ -1,4 +1,6 @@
 import { findPanics } from '../../backends/crashes/find-panics.js';
+import { runsOnHost } from '../../core/contracts/node-traits.js';
+import { programOptionsIn } from '../../core/contracts/program-options.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -50,19 +52,34 @@ export class ContainerGuests extends Servers {
     // cause may be a difference between the simulator and a container.
     const panic = findPanics(lastWords).at(-1);
     const lines = panic ? lastWords.slice(panic.line, panic.line + LAST_WORDS) : lastWords.slice(-LAST_WORDS);
-    return { what: ['ended before the cluster was up', ...lines].join('\n'), wayOut: TRY_DOCKER };
+    return { what: ['ended before the cluster was up', ...lines].join('\n'), wayOut: this.howToStart() };
   }
 
   async haveStarted(): Promise<boolean> {
     const startUp = this.startUp((log) =>
       READ_ONLY.pattern.test(log)
         ? READ_ONLY.wayOut
-        : `If the server needs more time, raise --start-timeout. ${TRY_DOCKER}`,
+        : `If the server needs more time, raise --start-timeout. ${this.howToStart()}`,
     );
     await startUp.operate();
     await startUp.untilLed();
     await this.flushDisks();
     this.isUp = true;
     return true;
+  }
+
+  /** Where this machine stands in for an image, it may have `java` or `python`, but not the server that they run. */
+  private howToStart(): string {
+    const mayLackServer = [...this.roots.values()].some(
+      ({ image, root }) => root.standIn !== undefined && !runsOnHost(image) && 'run' in image && image.run?.length,
+    );
+    if (!mayLackServer) return TRY_DOCKER;
+    const { name, options } = this.context.options.system;
+    const hasReleases = programOptionsIn(options, { release: true }).length > 0;
+    return [
+      `There is no Docker engine, so Assay used this machine's files, and did not run the commands that install ${name} in its image.`,
+      `Start an engine once, or install ${name} on this machine.`,
+      ...(hasReleases ? ['Or pass --release VERSION, which needs no engine.'] : []),
+    ].join(' ');
   }
 }
