@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
-import { lacksDocker } from '../support/requirements.js';
+import { lacksPackages } from '../support/requirements.js';
 
 const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
 
-it.skipIf((await lacksDocker()) || (await lacksSupervisor()))(
+it.skipIf(lacksPackages() || (await lacksSupervisor()))(
   'the README opens with a find that its command shows',
   async () => {
-    const [, command = 'no hunt'] = /^npx --no assay (hunt .*?) +#/m.exec(readme) ?? [];
+    const [, command = 'no command'] = /^npx --no assay (certify .*)/m.exec(readme) ?? [];
     const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
-    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^double-cas \(linearizability\)/m)]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/lost the rename to \S+\/snap\/db /)]);
   },
-  900_000,
+  1_500_000,
 );
