@@ -1,15 +1,14 @@
 /**
- * Why a generated mutant survives. All labels are model-labelled, from the source.
+ * Why a generated mutant survives. All labels are model-labelled, from the source and with the hunt's result known.
  *
- * A mutant is `harmless` if it keeps every promise of the system: safety, an answer to each request, service after faults, and memory and files
- * that do not grow with the load. It may change
- * nothing at all, or cost some messages or time. Any other is a `miss`, however rare its trigger is.
+ * A mutant is `harmless` if it keeps every promise of the system: safety, an answer to each request, service after
+ * faults, and memory and files that do not grow with the load. It may change nothing at all, or cost some messages or
+ * time. Any other is a `miss`, however rare its trigger is.
  */
 export type Label = { readonly harmless: string } | { readonly miss: string };
 
-/** By the id of the mutant. */
+/** By the id of the mutant. The hunt was tuned on the samples of seeds 1 and 2, but not on that of the default seed, 3. */
 export const LABELS: Readonly<Record<string, Label>> = {
-  // Survivors of seeds 1 and 2, which were used to improve the hunt.
   'raft/conflict-hint.MESSAGE_VERSIONS-b085f3': { harmless: 'Nothing reads `first`.' },
   'raft/leadership-transfer.transferTimerFired-661fde': {
     harmless: 'The next acknowledgement begins the waiting change of the members.',
@@ -104,8 +103,6 @@ export const LABELS: Readonly<Record<string, Label>> = {
   'pbft/checkpointing.makeStable-ca53fb': {
     miss: 'A replica forgets a later proven checkpoint, so its watermarks go back. That needs one that lags by two checkpoints.',
   },
-
-  // Survivors of seed 3, labelled after its hunts.
   'raft/follower.handleAppendEntries-3d3335': {
     harmless: 'The sender steps down because of the term, and never reads the hint.',
   },
