@@ -1,6 +1,6 @@
 import { runOptions } from 'assay';
-import { type Load, measure } from './multiraft/cluster.js';
 import { campaign } from './multiraft/campaign.js';
+import { type Load, measure } from './multiraft/cluster.js';
 
 /** Goals: eight groups do at least this many times the writes of one, and 64 idle groups send less than this many times the messages. */
 const LEAST_SPEEDUP = 6;
