@@ -93,7 +93,7 @@ class SimCluster implements Cluster {
     const { image, guest, runsInContainer } = nodeTraitsOf(this.options.system);
     if (image || (guest && !runsInContainer)) {
       const wayOut =
-        "Name the port in `ports` of the adapter's node: the clients then run in a separate process. If the adapter uses `lineClient` or `tcpConnection`, also call `context.address` at the start of `client`.";
+        "Name the port in `ports` of the adapter's node, and set `limits: { usesOnlyRequests: false }`: the clients then run in a separate process.";
       throw new AssayError(
         'unsupported',
         'this adapter opens its own connections, but the simulator did not detect that before the run',

@@ -128,7 +128,7 @@ ${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')
   // If the images have test commands, enable this and pass --workload test-commands. That is the default if you remove \`offers\` and \`client\`.
   // testCommands: true,
 ${known ? lentClient(known, known.todos(first.settings)) : ownClient(health?.port === common.clientPort ? (health?.path ?? '/') : '/', isByzantine)}
-  limits: { leastNodes: ${members.length}, mostNodes: ${members.length}${runDefaults ? `, runDefaults: ${literal(runDefaults, '')}` : ''} },${
+  limits: { leastNodes: ${members.length}, mostNodes: ${members.length}${known?.ports ? ', usesOnlyRequests: false' : ''}${runDefaults ? `, runDefaults: ${literal(runDefaults, '')}` : ''} },${
     setUp.length === 0
       ? ''
       : `

@@ -154,7 +154,8 @@ export interface Limits<Options> extends Ignores<Options> {
   readonly stickyClients?: boolean;
   /**
    * Whether all of the adapter's functions reach the nodes only through `requests`, as `tcpConnection` does, and wait
-   * only with the run's `clock`. The simulator then needs no process for them. Default: Assay guesses.
+   * only with the run's `clock`. The simulator then needs no process for them. With `false` and `ports`, they always
+   * get one. Default: Assay guesses.
    */
   readonly usesOnlyRequests?: boolean;
   /** Defaults of a run that suit this system better than Assay's. */

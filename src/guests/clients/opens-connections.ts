@@ -1,3 +1,4 @@
+import { Owner } from '../../backends/stray-errors.js';
 import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
@@ -23,7 +24,7 @@ const ANYTHING: unknown = new Proxy(() => {}, {
 type FirstUse = 'address' | 'request' | 'connect' | undefined;
 
 /** Caches {@link firstUseOf}. The key is the system's `client` function, which copies of a system share. */
-const known = new WeakMap<object, Promise<FirstUse>>();
+const known = new WeakMap<object, { readonly hasPorts: boolean; readonly first: Promise<FirstUse> }>();
 
 /**
  * Whether the adapter's code opens connections of its own. An adapter that only uses `requests` does not need the
@@ -48,9 +49,8 @@ export async function opensConnections(system: System, options: unknown): Promis
   const ports = (image ?? (runsInContainer ? undefined : guest))?.ports;
   // `ports: {}` asks for the process. A client that begins with HTTP may use a library on another port later.
   if (ports) {
-    // Try no other client: `ports` is also the way out for one that does not survive the trial.
-    const mayBePlain = Object.keys(ports).length > 0 && /\b(lineClient|tcpConnection)\b/.test(String(system.client));
-    return othersMay || !mayBePlain || (await firstUseOf(system, options)) !== 'connect';
+    if (othersMay || system.usesOnlyRequests === false || Object.keys(ports).length === 0) return true;
+    return (await firstUseOf(system, options, true)) !== 'connect';
   }
   // WebAssembly and scripts run on machines without a supervisor, so only `ports` gives their clients a process.
   if (guest) {
@@ -62,14 +62,18 @@ export async function opensConnections(system: System, options: unknown): Promis
   return takesAddress || ((await firstUseOf(system, options)) ?? 'address') === 'address';
 }
 
-async function firstUseOf(system: System, options: unknown): Promise<FirstUse> {
+async function firstUseOf(system: System, options: unknown, hasPorts = false): Promise<FirstUse> {
   if (options === undefined) return 'request';
-  if (!known.has(system.client)) known.set(system.client, tryClient(system, options));
-  return known.get(system.client);
+  if (known.get(system.client)?.hasPorts !== hasPorts)
+    known.set(system.client, { hasPorts, first: tryClient(system, options, hasPorts) });
+  return known.get(system.client)?.first;
 }
 
-/** Starts an operation against a dummy cluster. */
-function tryClient(system: System, options: unknown): Promise<FirstUse> {
+/**
+ * Starts an operation against a dummy cluster. `ports` is also the way out for a client that does not survive that.
+ * So with `ports`, the client must allow the operation, and the errors that it leaves unhandled are dropped.
+ */
+function tryClient(system: System, options: unknown, hasPorts: boolean): Promise<FirstUse> {
   let timer: NodeJS.Timeout;
   return new Promise<FirstUse>((resolve) => {
     timer = setTimeout(resolve, PATIENCE_MS, undefined);
@@ -86,9 +90,10 @@ function tryClient(system: System, options: unknown): Promise<FirstUse> {
     };
     const context = { options: options as never, nodes: ['n1'], id: 'c0', timeoutMs: 1000, prepared: ANYTHING };
     const undecided = () => resolve(undefined);
-    Promise.resolve()
-      .then(() => system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) }))
-      .then((client) => client.invoke({ f: system.offers[0] ?? 'read', key: 'k' }))
-      .then(undecided, undecided);
+    const attempt = async (): Promise<void> => {
+      const client = await system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) });
+      if (!hasPorts || client.allowsTrial) await client.invoke({ f: system.offers[0] ?? 'read', key: 'k' });
+    };
+    (hasPorts ? new Owner(undecided).run(attempt) : attempt()).then(undecided, undecided);
   }).finally(() => clearTimeout(timer));
 }

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import type { ClientContext } from '../../../../src/core/contracts/system.js';
 import { opensConnections } from '../../../../src/guests/clients/opens-connections.js';
 import { connectedClient } from '../../../../src/systems/clients/connected-client.js';
 import { lineClient } from '../../../../src/systems/clients/line-client.js';
@@ -6,9 +7,12 @@ import { outcomes } from '../../../../src/systems/clients/outcomes.js';
 import { tcpConnection } from '../../../../src/systems/clients/tcp-connection.js';
 import { defineSystem, type SystemDefinition } from '../../../../src/systems/plugin/define-system.js';
 
-function opens(client: NonNullable<SystemDefinition['client']>): Promise<boolean> {
+const outcome = () => outcomes.ok();
+const pinging = (context: ClientContext<unknown>) => lineClient(context, { request: () => 'ping', outcome });
+
+function opens(client: NonNullable<SystemDefinition['client']>, limits = {}): Promise<boolean> {
   const node = { program: 'server', clientPort: 7000, ports: { admin: 9000 } };
-  return opensConnections(defineSystem({ name: 'mine', offers: ['read', 'write'], node, client }), {});
+  return opensConnections(defineSystem({ name: 'mine', offers: ['read', 'write'], node, client, limits }), {});
 }
 
 it('a client with `ports` and sockets of its own gets its process, and is not tried outside it', async () => {
@@ -18,8 +22,7 @@ it('a client with `ports` and sockets of its own gets its process, and is not tr
 });
 
 it('one that uses only the connections of Assay needs no process', async () => {
-  const outcome = () => outcomes.ok();
-  expect(await opens((context) => lineClient(context, { request: () => 'ping', outcome }))).toBe(false);
+  expect(await opens((context) => pinging(context))).toBe(false);
   expect(
     await opens((context) =>
       connectedClient(context, {
@@ -30,11 +33,17 @@ it('one that uses only the connections of Assay needs no process', async () => {
   ).toBe(false);
 });
 
-it('it gets one if it also asks for an address', async () => {
+it('it gets one if it also asks for an address, even in a promise that nobody awaits', async () => {
   expect(
     await opens((context) => {
-      context.address('n1');
-      return lineClient(context, { request: () => 'ping', outcome: () => outcomes.ok() });
+      void (async () => context.address('n1'))();
+      return pinging(context);
     }),
   ).toBe(true);
+});
+
+it.each([true, false])('an adapter that declares `usesOnlyRequests: %s` is not tried', async (usesOnlyRequests) => {
+  const client = vi.fn(pinging);
+  expect(await opens(client, { usesOnlyRequests })).toBe(!usesOnlyRequests);
+  expect(client).not.toHaveBeenCalled();
 });
