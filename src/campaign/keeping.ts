@@ -5,10 +5,10 @@ import type { Sighting } from '../results/store/sightings.js';
 import { lacksExample } from '../results/verdict/caveats.js';
 import { doubtOf } from '../results/verdict/doubt.js';
 import {
+  anomaliesOf,
   causeAndHarm,
   type Failure,
   firstFailureOf,
-  isFindingOf,
   nameOf,
   sameFailure,
 } from '../results/verdict/failure.js';
@@ -92,11 +92,7 @@ export function sightingsIn(
 ): Sighting[] {
   const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
   const names = all.map(({ failure }) => nameOf(failure));
-  const occurrences = all.map(({ failure }) =>
-    news.checks.flatMap(({ checker, anomalies }) =>
-      anomalies.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
-    ),
-  );
+  const occurrences = all.map(({ failure }) => anomaliesOf(failure, news.checks));
   return all.map(({ failure, headline, after: known }, place) => {
     const own = occurrences[place] ?? [];
     const [{ fromUs = Number.NaN, nodes: [node] = [], circumstances: { staleFiles } = {} } = {}] = inTime(

@@ -15,10 +15,11 @@ import {
   symptomsOf,
 } from '../../results/store/bugs.js';
 import { nameOf } from '../../results/verdict/failure.js';
+import { matches } from '../../results/verdict/matching.js';
 import { conclusionOf, type Entry, isCleared, nameFor, occurs, sortIntoEntries } from './entries.js';
 import { looksLike } from './occurrences.js';
 import { canProve } from './rates.js';
-import { isLike, isSimilar } from './symptoms.js';
+import { isSimilar } from './symptoms.js';
 
 type Tonight = Pick<BugsState, 'at' | 'commit' | 'replays' | 'occurrences' | 'listed'>;
 
@@ -36,7 +37,7 @@ export function afterNight(
     const isDoubted = symptomsOf(entry.bug).some(
       (symptom) =>
         [...unexplained, ...entry.assumed].some((each) => looksLike(each, symptom)) ||
-        tonight.listed?.some((each) => isLike(symptom, each)),
+        tonight.listed?.some((each) => matches(symptom, each, 'alike')),
     );
     if (isDoubted && !occurs(entry) && !entry.bug.fixed)
       notes.push('But the campaign found a similar violation, which may be this bug.');

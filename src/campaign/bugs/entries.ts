@@ -11,9 +11,10 @@ import {
   symptomsOf,
 } from '../../results/store/bugs.js';
 import { sameFailure } from '../../results/verdict/failure.js';
+import { matches } from '../../results/verdict/matching.js';
 import { looksLike } from './occurrences.js';
 import { isWeak, shareOf } from './rates.js';
-import { covers, hasSameCheck, hasSameNeed, isLike, isNoWorse, isSimilar, mayCause, metBy } from './symptoms.js';
+import { covers, hasSameCheck, hasSameNeed, isSimilar, mayCause, metBy } from './symptoms.js';
 
 const MOST_SCHEDULES = 4;
 
@@ -122,11 +123,12 @@ function ownerOf(
   const has = ({ bug }: Entry, holds: (symptom: Symptom) => boolean) => symptomsOf(bug).some(holds);
   const isSame = (entry: Entry): boolean => {
     const isAccepted = acceptedFor(entry.bug) !== undefined;
-    const admits = (symptom: Symptom) => !isAccepted || [shows, failure].every((seen) => isNoWorse(symptom, seen));
+    const admits = (symptom: Symptom) =>
+      !isAccepted || [shows, failure].every((seen) => matches(symptom, seen, 'no-worse'));
     // Nobody knew which of its faults such a schedule needs.
     const isShrunkFrom = (each: BugSchedule) =>
       each.isUnshrunk &&
-      isLike(each.shows, shows) &&
+      matches(each.shows, shows, 'alike') &&
       admits(each.shows) &&
       (each.file === tryOf || (!isAccepted && shows.needs.every((need) => each.shows.needs.includes(need))));
     const isCoveredBy = (symptom: Symptom) => covers(symptom, shows) && admits(symptom);
@@ -169,7 +171,10 @@ function add(schedule: BugSchedule, entry: Entry): void {
   const fails = (each: BugSchedule) => conclusionOf(each, entry) === 'occurs';
   const worth = (each: BugSchedule) => (each.isUnshrunk ? -1 : shareOf(each)) + Number(fails(each));
   const similar = schedules
-    .filter((each) => isSimilar(each.shows, schedule.shows) || (each.isUnshrunk && isLike(each.shows, schedule.shows)))
+    .filter(
+      (each) =>
+        isSimilar(each.shows, schedule.shows) || (each.isUnshrunk && matches(each.shows, schedule.shows, 'alike')),
+    )
     .sort((left, right) => worth(left) - worth(right));
   const [worst] = similar;
   const isFull = schedules.length >= MOST_SCHEDULES;

@@ -1,10 +1,11 @@
 import type { Occurrence, Symptom } from '../../results/store/bugs.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { type Failure, failureOf, isFindingOf, nameOf } from '../../results/verdict/failure.js';
+import { anomaliesOf, type Failure, failureOf, nameOf } from '../../results/verdict/failure.js';
 import { inTime } from '../../results/verdict/findings.js';
 import { setAside } from '../../results/verdict/known-findings.js';
+import { matches } from '../../results/verdict/matching.js';
 import type { RunRequest } from '../run-request.js';
-import { isLike, metBy } from './symptoms.js';
+import { metBy } from './symptoms.js';
 
 type Anomalies = RunRecord['checks'][number]['anomalies'];
 
@@ -29,10 +30,7 @@ export function occurrencesIn(record: RunRecord, failures: readonly Failure[], r
     });
   const all = [
     ...failures.flatMap((failure, place) => {
-      const anomalies = checks.flatMap(({ checker, anomalies: own }) =>
-        own.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
-      );
-      const [first, ...others] = inTime(anomalies, (each) => each);
+      const [first, ...others] = inTime(anomaliesOf(failure, checks), (each) => each);
       return [
         ...occurrencesOf(failure, first ? [first] : [], place > 0 ? { isLater: true } : {}),
         ...others.flatMap((each) => occurrencesOf(failure, [each], { isLater: true })),
@@ -48,5 +46,5 @@ export function occurrencesIn(record: RunRecord, failures: readonly Failure[], r
 /** Whether the occurrence may be this symptom, as far as one can tell without shrinking its run. */
 export function looksLike({ failure, near }: Occurrence, symptom: Symptom): boolean {
   const [need] = symptom.needs;
-  return isLike(symptom, failure) && (need === undefined || metBy(near).includes(need));
+  return matches(symptom, failure, 'alike') && (need === undefined || metBy(near).includes(need));
 }

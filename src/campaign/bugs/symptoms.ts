@@ -3,8 +3,8 @@ import type { Trigger } from '../../core/contracts/triggers.js';
 import { type Fault, stallsThread } from '../../core/ports/faults.js';
 import type { Symptom } from '../../results/store/bugs.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
-import { type Failure, failureOf, sameFailure } from '../../results/verdict/failure.js';
-import { relatedFailure } from '../shrink/related-failure.js';
+import { type Failure, failureOf } from '../../results/verdict/failure.js';
+import { matches } from '../../results/verdict/matching.js';
 
 /** Faults that do the same to a protocol are one need. Any other kind of fault is a need of its own. */
 const NEEDS: Readonly<Record<string, string>> = {
@@ -21,9 +21,6 @@ const NEEDS: Readonly<Record<string, string>> = {
 
 /** These mostly prepare a failure, as by changing the leader. The least telling comes first, and all others tell more. */
 const COMMON = ['transfer-leadership', 'isolation', 'delay', 'disk-slow', 'restart', 'stall', 'power'];
-
-/** The rule of a history that no simpler rule describes, such as that of a counter. */
-const UNNAMED = 'not-linearizable';
 
 export function needOf({ fault, at, lost, met }: ScheduledFault): string {
   // A power failure that loses nothing is a crash whose peers get no reset.
@@ -51,23 +48,12 @@ export function symptomOf(failure: Failure, faults: readonly ScheduledFault[]): 
   return { ...failureOf(failure), needs, ...(main && { trigger: triggerOf(main.fault) }) };
 }
 
-/** Whether it is the same violation, or the one that other operations would have made of it. */
-export function isLike(wanted: Failure, seen: Failure): boolean {
-  const related = relatedFailure(wanted);
-  if (related && sameFailure(related, seen)) return true;
-  if (wanted.checker === seen.checker && seen.rule === UNNAMED) return true;
-  return sameFailure(wanted, seen) && (wanted.place !== undefined || seen.place === undefined);
-}
-
-/** Whether a reason for the first also accepts the second. Only lost writes, which are the worst, accept another rule. */
-export function isNoWorse(accepted: Failure, seen: Failure): boolean {
-  return isLike(accepted, seen) && (accepted.rule === 'lost-write' || sameFailure(accepted, seen));
-}
-
 /** Whether the later one is the same violation, and needs no other faults. */
 export function covers(earlier: Symptom, later: Symptom): boolean {
   return (
-    isLike(earlier, later) && hasSameNeed(earlier, later) && later.needs.every((need) => earlier.needs.includes(need))
+    matches(earlier, later, 'alike') &&
+    hasSameNeed(earlier, later) &&
+    later.needs.every((need) => earlier.needs.includes(need))
   );
 }
 

@@ -12,6 +12,7 @@ import { type CampaignRecord, storedRunsOf } from '../../results/store/campaign-
 import { deleteResult } from '../../results/store/clean-results.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { listedFailures } from '../../results/verdict/known.js';
+import { matches } from '../../results/verdict/matching.js';
 import { mayBeBug } from '../../results/verdict/unknowns.js';
 import { setupOfSchedule } from '../../run/record/setup.js';
 import { afterNight } from '../bugs/after-night.js';
@@ -20,7 +21,6 @@ import type { Perform } from '../bugs/bug-tries.js';
 import { currentCommit } from '../bugs/git.js';
 import { givenOptionsOf, runWith } from '../bugs/given-options.js';
 import { ScheduleReplay } from '../bugs/replay-schedule.js';
-import { isNoWorse } from '../bugs/symptoms.js';
 import type { BugsToPlay } from '../environment.js';
 import type { Pool } from '../pool/run-pool.js';
 import type { RunRequest } from '../run-request.js';
@@ -182,7 +182,8 @@ export class BugLedger implements Ledger {
     /** Any other violation in a try counts as one of the campaign's runs would. */
     const conclude = (): void => {
       const isOwn = ({ failure }: Occurrence) =>
-        replay.result.conclusion === 'occurs' && symptomsOf(bug).some((symptom) => isNoWorse(symptom, failure));
+        replay.result.conclusion === 'occurs' &&
+        symptomsOf(bug).some((symptom) => matches(symptom, failure, 'no-worse'));
       const shrinksAgain = schedule.isUnshrunk && this.queue;
       for (const { occurrences = [], runId } of invalid)
         this.add(

@@ -1,9 +1,9 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { relatedFailure } from '../../results/verdict/related-failure.js';
 import { independent } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { FailingEpisodes } from './episodes.js';
-import { relatedFailure } from './related-failure.js';
 import { withSchedule } from './simpler-schedules.js';
 import type { Tries } from './tries.js';
 

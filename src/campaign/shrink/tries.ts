@@ -1,10 +1,10 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Failure, sameFailure } from '../../results/verdict/failure.js';
+import { relatedFailure } from '../../results/verdict/related-failure.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { type MeasuringPlan, measure, type Try } from '../changed/measure.js';
 import { independent, type Timings, unchanged } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
-import { relatedFailure } from './related-failure.js';
 import { attemptWhenFree, type SideBySideEnvironment, widthOf } from './side-by-side.js';
 import { sizeOf } from './size.js';
 

@@ -29,6 +29,13 @@ export function isFindingOf(wanted: Failure, finding: Pick<Finding, 'checker' | 
   return [seen, ...former].some((names) => sameFailure(wanted, { ...names, place }));
 }
 
+/** The anomalies of a failure that these checks have found. */
+export function anomaliesOf(failure: Failure, checks: RunRecord['checks']): RunRecord['checks'][number]['anomalies'] {
+  return checks.flatMap(({ checker, anomalies }) =>
+    anomalies.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
+  );
+}
+
 /** Keeps only the fields that identify the failure. */
 export function failureOf({ rule, checker, place }: Failure): Failure {
   return { rule, checker, ...(place !== undefined && { place }) };

@@ -9,8 +9,9 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import type { KnownFailure } from '../store/known-failures.js';
 import type { RunRecord } from '../store/run-record.js';
 import { applyReasons } from './apply-reasons.js';
-import { isFindingOf, nameOf, sameName } from './failure.js';
+import { nameOf, sameName } from './failure.js';
 import { inTime } from './findings.js';
+import { matches } from './matching.js';
 
 /** For this long after a known failure of a node, what the same checker finds at that node is a consequence. */
 export const WAKE_US = 1_000_000;
@@ -74,13 +75,9 @@ export function setAside(checks: RunRecord['checks'], list: readonly Entry[], ju
 
 /** @param earlier the names of the known failures that the run had before */
 function isListed(entry: Entry, found: Found, earlier: readonly string[]): boolean {
-  const { place, formerPlace = place, formerPlaces = [], circumstances } = found.anomaly;
-  const places = [place, formerPlace, ...formerPlaces];
   return (
-    isFindingOf(entry, found) &&
-    // An entry without a place must not hide the failures that have one.
-    (places.includes(entry.place) || places.includes(entry.place ?? '')) &&
-    (entry.with ?? []).every((trigger) => circumstances?.triggers?.includes(trigger)) &&
+    matches(entry, found, 'exact') &&
+    (entry.with ?? []).every((trigger) => found.anomaly.circumstances?.triggers?.includes(trigger)) &&
     (!entry.after || earlier.some((name) => sameName(name, entry.after ?? '')))
   );
 }

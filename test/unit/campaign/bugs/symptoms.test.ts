@@ -3,17 +3,10 @@ import { nameFor } from '../../../../src/campaign/bugs/entries.js';
 import { givenOptionsOf, runWith } from '../../../../src/campaign/bugs/given-options.js';
 import { looksLike, occurrencesIn } from '../../../../src/campaign/bugs/occurrences.js';
 import { canProve, isWeak, shareOf, withTries } from '../../../../src/campaign/bugs/rates.js';
-import {
-  isLike,
-  isNoWorse,
-  mayCause,
-  metBy,
-  needOf,
-  needsOf,
-  symptomOf,
-} from '../../../../src/campaign/bugs/symptoms.js';
+import { mayCause, metBy, needOf, needsOf, symptomOf } from '../../../../src/campaign/bugs/symptoms.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
+import { type Closeness, matches } from '../../../../src/results/verdict/matching.js';
 import { anomaly, COUNTS, campaignWith, check, runWith as recordWith } from '../../results/verdict/sample-runs.js';
 import { bug, CRASH, folderOf, LOST, RUN, schedule } from './sample-bugs.js';
 
@@ -46,16 +39,19 @@ it('the needs of a schedule begin with its most specific fault, which is its tri
 
 it('wrong answers look alike, but only a lost write accepts the others', () => {
   const all = ['lost-write', 'stale-read', 'not-linearizable'].map((rule) => ({ ...LOST, rule }));
-  const table = (holds: typeof isLike) => all.map((one) => all.map((other) => Number(holds(one, other))).join(''));
-  expect([table(isLike), table(isNoWorse)]).toEqual([
+  const table = (closeness: Closeness) =>
+    all.map((one) => all.map((other) => Number(matches(one, other, closeness))).join(''));
+  expect([table('exact'), table('alike'), table('no-worse')]).toEqual([
+    ['100', '010', '001'],
     ['111', '111', '001'],
     ['111', '010', '001'],
   ]);
-  expect([isLike({ ...CRASH, place: undefined }, CRASH), isLike(CRASH, CRASH), isNoWorse(LOST, CRASH)]).toEqual([
-    false,
-    true,
-    false,
-  ]);
+  expect(matches(LOST, CRASH, 'no-worse')).toBe(false);
+  const byPlace = (closeness: Closeness) =>
+    [undefined, 'put', 'put: full'].filter((place) =>
+      matches({ ...CRASH, place }, { ...CRASH, place: 'put: full' }, closeness),
+    );
+  expect([byPlace('exact'), byPlace('alike')]).toEqual([['put: full'], ['put', 'put: full']]);
 });
 
 it('a bug may cause a violation of its check that has its main fault', () => {

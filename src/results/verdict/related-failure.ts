@@ -1,4 +1,4 @@
-import type { Failure } from '../../results/verdict/failure.js';
+import type { Failure } from './failure.js';
 
 /** A read that misses a write is the first if no later operation finds that write, and the second if one does. */
 const MISSED_WRITE = ['lost-write', 'stale-read'];
