@@ -322,6 +322,12 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options }) =>
       !predatesRevision18(options) && (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
   },
+  {
+    revision: 19,
+    what: 'which clients get a separate process, if the node has `ports`',
+    affects: ({ facts, options }) =>
+      hadGuests(facts.programHash) && (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
