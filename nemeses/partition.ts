@@ -138,7 +138,8 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
     case 'majorities-ring':
       return ringCut(nodes);
     case 'bridge': {
-      // Two groups that are connected only through one node. With `until=next`, that is the one which its sequence aims at.
+      // Two groups that are connected only through one node. With `until=next`, that is the one which its scripted
+      // scenario aims at.
       const isAimed = (context.options as { until?: string }).until === 'next';
       const rest = nodes.filter((node) => node !== ((isAimed && context.victim) || nodes[0]));
       const middle = Math.floor(rest.length / 2);

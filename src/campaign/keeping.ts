@@ -1,9 +1,8 @@
 import type { Occurrence } from '../results/store/bugs.js';
 import type { CampaignRun } from '../results/store/campaign-record.js';
+import type { FailureOccurrence } from '../results/store/occurrences.js';
 import type { RunRecord } from '../results/store/run-record.js';
-import type { Sighting } from '../results/store/sightings.js';
 import { lacksExample } from '../results/verdict/caveats.js';
-import { doubtOf } from '../results/verdict/doubt.js';
 import {
   anomaliesOf,
   causeAndHarm,
@@ -16,6 +15,7 @@ import { inTime, leadOf } from '../results/verdict/findings.js';
 import { setAside, WAKE_US } from '../results/verdict/known-findings.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
+import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { mayBeBug } from '../results/verdict/unknowns.js';
 import { occurrencesIn } from './bugs/occurrences.js';
 import type { RunRequest } from './run-request.js';
@@ -61,9 +61,9 @@ export function readingOf(record: RunRecord, request: RunRequest, isInterrupted:
     !samples?.stored.includes(key);
   const isWanted = (): boolean => {
     if (keeps === 'never' || keeps === 'always') return keeps === 'always';
-    if (mayBeBug(doubtOf(record))) return true;
+    if (mayBeBug(unknownReasonOf(record))) return true;
     if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !isInterrupted);
-    const [first] = sightingsIn({ news, failures, later: [] }, undefined);
+    const [first] = failureOccurrencesIn({ news, failures, later: [] }, undefined);
     if (keeps.unless.some((each) => isNewVariant(first, each))) return true;
     return occurrences.some(isSample) || all.some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };
@@ -86,10 +86,10 @@ function laterFailures(record: RunRecord, first: readonly Failure[], request: Ru
 }
 
 /** The run's new failures in the order of time, each with what came with it. */
-export function sightingsIn(
+export function failureOccurrencesIn(
   { news, failures, later }: Pick<Reading, 'news' | 'failures' | 'later'>,
   after: string | undefined,
-): Sighting[] {
+): FailureOccurrence[] {
   const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
   const names = all.map(({ failure }) => nameOf(failure));
   const occurrences = all.map(({ failure }) => anomaliesOf(failure, news.checks));

@@ -23,8 +23,8 @@ import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { sameFailure } from '../results/verdict/failure.js';
 import { addPlaces, decisiveVerdict } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
+import { sumOfOccurrences } from '../results/verdict/occurrences.js';
 import { sumOfReadings } from '../results/verdict/read-messages.js';
-import { sumOfSightings } from '../results/verdict/sightings.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { sumOfBugs } from './bugs/enter-night.js';
@@ -195,11 +195,11 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
   const messages = sumOfReadings(parts.map((part) => part.search?.messages));
   const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules' | 'episodes' | 'spared') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
-  const sightings = sumOfSightings(parts.flatMap((part) => part.sightings ?? []));
+  const occurrences = sumOfOccurrences(parts.flatMap((part) => part.sightings ?? []));
   const faultKinds = sumByName(parts.map((part) => part.search?.faultKinds));
   return {
     failures,
-    ...(sightings.length > 0 && { sightings }),
+    ...(occurrences.length > 0 && { sightings: occurrences }),
     tally: sumOf(parts.flatMap(({ tally = [] }) => tally)),
     search: {
       ...search,

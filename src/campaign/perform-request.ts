@@ -4,11 +4,11 @@ import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { episodesIn, type RunRecord } from '../results/store/run-record.js';
 import { caveatsOfRun } from '../results/verdict/caveats.js';
-import { doubtOf } from '../results/verdict/doubt.js';
 import { findingsOf, leadOf } from '../results/verdict/findings.js';
 import { setAside } from '../results/verdict/known-findings.js';
 import { neverTakenIn } from '../results/verdict/never-taken.js';
 import { countTriggers } from '../results/verdict/triggers.js';
+import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import type { RunLimits } from '../run/cut-off.js';
 import type { RunEnvironment } from '../run/environment.js';
@@ -18,13 +18,13 @@ import { joinListeners } from '../run/record/listeners.js';
 import { performTrial, type Repeating } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { watchingBuild } from './certificate/current-build.js';
-import { readingOf, sightingsIn } from './keeping.js';
+import { failureOccurrencesIn, readingOf } from './keeping.js';
 import { CameTrueObserver } from './observers/came-true.js';
-import { courseObserver } from './observers/course.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
 import type { Observer } from './observers/observer.js';
+import { runEventsObserver } from './observers/run-events.js';
 import { situationsObserver } from './observers/situations.js';
 import { calibrationObserver } from './observers/timing.js';
 import { limitsInFull } from './repeats.js';
@@ -37,7 +37,7 @@ const OBSERVERS = {
   situations: situationsObserver,
   moments: momentsObserver,
   calibration: calibrationObserver,
-  course: courseObserver,
+  runEvents: runEventsObserver,
 };
 
 /** The limit on a run's events. A random run of Raft has about 5,000, and a long one ten times as many. */
@@ -137,7 +137,7 @@ async function performOnce(
     ...given,
     ...joinListeners(listeners, cameTrue, episodes),
     // Tries repeat one schedule, so their coverage is not worth its cost.
-    onFunctions: observes === 'course' ? observer?.onFunctions : onFunctions,
+    onFunctions: observes === 'runEvents' ? observer?.onFunctions : onFunctions,
     onLog: signs.onLog,
     onEpisodeEnd,
     onEpisodesBegin: episodes?.addBoundary,
@@ -206,7 +206,7 @@ function summaryOf(
     ...(observes === 'moments' && { placed }),
     ...(observes !== 'moments' &&
       failures.length > 0 &&
-      !isExcused && { sightings: sightingsIn(reading, apart.after) }),
+      !isExcused && { failureOccurrences: failureOccurrencesIn(reading, apart.after) }),
     ...apart,
     ...observed,
     ...(!isExcused && observes !== 'moments' && { signs: signs.conclude(record, failures[0]) }),
@@ -227,14 +227,14 @@ function summaryOf(
   if (!isExcused) return summary;
   // The run's only violation is slow service, which this request excuses. Report it as unknown, not valid: a run that
   // ended early has not checked whether its cluster was stuck.
-  const doubt = {
+  const why = {
     reason: record.error ? 'harness' : 'excused',
     checker: run.failure?.checker,
     summary: run.headline,
   } as const;
   // The load excuses no check of safety.
-  const own = doubtOf({ ...record, verdict: 'unknown' });
-  return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt: own?.isSafety ? own : doubt };
+  const own = unknownReasonOf({ ...record, verdict: 'unknown' });
+  return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt: own?.isSafety ? own : why };
 }
 
 function violationOf(record: RunRecord, failures: Violation['failures']): Violation {

@@ -79,8 +79,8 @@ export interface RunRequest {
    * What to observe and return to the strategy instead of the whole record. Passing the record between threads would
    * cost more than a short run.
    */
-  readonly observes?: 'situations' | 'moments' | 'calibration' | 'course';
-  /** With `course`: the failure that the run is a try of. */
+  readonly observes?: 'situations' | 'moments' | 'calibration' | 'runEvents';
+  /** With `runEvents`: the failure that the run is a try of. */
   readonly tries?: Failure | undefined;
   /** With `situations`: whether the run's first episodes also give a calibration. Default: false. */
   readonly measures?: boolean | undefined;

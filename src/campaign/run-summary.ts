@@ -9,15 +9,15 @@ import type { Calibration } from '../results/store/calibration.js';
 import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { Caveats } from '../results/store/caveats.js';
 import type { FunctionCoverage } from '../results/store/function-coverage.js';
-import { episodesIn, hasSequences, type RunOptions, type RunRecord } from '../results/store/run-record.js';
+import type { FailureOccurrence, TriggerCounts } from '../results/store/occurrences.js';
+import { episodesIn, hasScriptedScenarios, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
-import type { Sighting, TriggerCounts } from '../results/store/sightings.js';
 import type { CameTrue } from '../results/store/strategy-states.js';
 import type { TimeSpent } from '../results/store/time-spent.js';
 import type { SignTallies } from '../results/store/unusual.js';
-import { doubtOf } from '../results/verdict/doubt.js';
 import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
 import { causeNameOf, leadOf } from '../results/verdict/findings.js';
+import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { replayCommand, withOptions } from '../run/record/replay-command.js';
 import type { WatchedTry } from './changed/one-try.js';
 import type { Yields } from './observers/episodes.js';
@@ -42,7 +42,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly known?: readonly number[];
   /** What came with each of those, and with each of the others. */
   readonly knownCounts?: readonly TriggerCounts[];
-  readonly sightings?: readonly Sighting[];
+  readonly failureOccurrences?: readonly FailureOccurrence[];
   /** Only if the request has `samples`. */
   readonly occurrences?: readonly Occurrence[];
   /** Present only if the run has a folder, or if the request has no `observes`. */
@@ -105,7 +105,7 @@ export function leastMsOf({ options, wallMs, spentMs = {} }: RunSummary): number
 export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): CampaignRun {
   const cause = causeNameOf(run);
   const failure = firstFailureOf(run);
-  const doubt = doubtOf(run);
+  const why = unknownReasonOf(run);
   // Other checks may have consumed something too, but only that of a specification also counts foreign events.
   const judgedSteps = Math.max(
     0,
@@ -119,7 +119,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? leadOf(run).join(' '),
     ...(cause !== undefined && { cause }),
     ...(failure && { failure }),
-    ...(doubt && { doubt }),
+    ...(why && { doubt: why }),
     ...(run.reproduced !== undefined && { reproduced: run.reproduced }),
     checks: run.checks.map(({ checker, verdict, caveat, summary, anomalies: [worst] }) => ({
       checker,
@@ -177,10 +177,10 @@ export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): 
 }
 
 /**
- * Names a run's faults. For sequences it lists only the nemeses, because the options of all steps would fill a page.
+ * Names a run's faults. For scripted scenarios it lists only the nemeses, because the options of all steps would fill a page.
  */
 function faultsOf({ nemeses }: RunOptions): string[] {
-  return hasSequences({ nemeses })
+  return hasScriptedScenarios({ nemeses })
     ? [...new Set(nemeses.map(({ name }) => name))]
     : nemeses.map(({ name, options }) => withOptions(name, options));
 }

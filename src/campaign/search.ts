@@ -167,19 +167,19 @@ export function searchFileOf(
 /**
  * Converts a search file that an older version of Assay wrote into a campaign record.
  *
- * @param doubts the unknown runs for which the file gives a reason. The other unknown runs had too little evidence.
+ * @param unknownReasons the unknown runs for which the file gives a reason. The other unknown runs had too little evidence.
  */
 export function campaignOfFile(
   { runs, systemOptions, nodes, ...file }: SearchFile,
   profile: string,
-  doubts: readonly Count[],
+  unknownReasons: readonly Count[],
 ): CampaignRecord {
-  const thin = { reason: 'thin-evidence', checker: 'evidence', runs: runs.unknown - runsIn(doubts) } as const;
+  const thin = { reason: 'thin-evidence', checker: 'evidence', runs: runs.unknown - runsIn(unknownReasons) } as const;
   const tally: Count[] = [
     { verdict: 'valid', role: 'drawn', runs: runs.valid },
     { verdict: 'invalid', role: 'drawn', runs: runs.invalid },
     { verdict: 'unknown', role: 'drawn', ...thin },
-    ...doubts,
+    ...unknownReasons,
   ];
   const search = { systemOptions, nodes, operations: 0, faults: 0 };
   return {

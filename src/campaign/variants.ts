@@ -1,5 +1,5 @@
 import type { FoundFailure } from '../results/store/campaign-record.js';
-import type { Sighting } from '../results/store/sightings.js';
+import type { FailureOccurrence } from '../results/store/occurrences.js';
 import { type Failure, sameFailure } from '../results/verdict/failure.js';
 import { triggerOf } from '../results/verdict/triggers.js';
 
@@ -11,11 +11,11 @@ const MOST_VARIANTS = 3;
 export type StoredFailure = Failure & Pick<FoundFailure, 'closest' | 'variants'>;
 
 /** The place or the kind of fault that tells this occurrence from others. A failure with a code location needs none. */
-export function closestTo(seen: Sighting | undefined): string | undefined {
+export function closestTo(seen: FailureOccurrence | undefined): string | undefined {
   return seen && seen.place === undefined ? (seen.places?.[0] ?? triggerOf(seen, 0)) : undefined;
 }
 
-export function isNewVariant(seen: Sighting | undefined, stored: StoredFailure): boolean {
+export function isNewVariant(seen: FailureOccurrence | undefined, stored: StoredFailure): boolean {
   const { closest, variants = [] } = stored;
   const own = closestTo(seen);
   if (!seen || !own || !closest || variants.length >= MOST_VARIANTS || !sameFailure(stored, seen)) return false;

@@ -41,7 +41,7 @@ const MAX_LISTED = 20;
 const NEAR_US = 2_000_000;
 
 /** The causes of a crash that are no bug of the node. */
-const DOUBTS: Readonly<Partial<Record<CrashCause, MarkReason>>> = {
+const UNKNOWN_REASONS: Readonly<Partial<Record<CrashCause, MarkReason>>> = {
   'never-ready': 'never-ready',
   killed: 'ended-from-outside',
   'no-memory': 'ended-from-outside',
@@ -133,9 +133,9 @@ class CrashChecker implements Checker {
       const { length } = having(reason);
       return length > 0 ? [`${count(length, 'stop or panic', 'stops or panics')} ${what}`] : [];
     };
-    const [doubted, excused] = [having(...Object.values(DOUBTS)), having(...Object.keys(EXCUSED)).length];
+    const [inconclusive, excused] = [having(...Object.values(UNKNOWN_REASONS)), having(...Object.keys(EXCUSED)).length];
     const excuses = Object.entries(EXCUSED).flatMap(([reason, what]) => stops(reason, what));
-    const judged = this.judge(own, doubted[0], (reason) => having(reason)[0]);
+    const judged = this.judge(own, inconclusive[0], (reason) => having(reason)[0]);
     return {
       checker: this.name,
       ...judged,
@@ -146,7 +146,7 @@ class CrashChecker implements Checker {
       ].join(' '),
       anomalies: listed(own).map((crash) => this.anomalyOf(crash)),
       ...markedOnce(marked),
-      facts: { crashes: own.length, endedFromOutside: doubted.length, ...(excused > 0 && { excused }) },
+      facts: { crashes: own.length, endedFromOutside: inconclusive.length, ...(excused > 0 && { excused }) },
     };
   }
 
@@ -157,23 +157,26 @@ class CrashChecker implements Checker {
     // That is no proof of a bug, because a peer may close a connection for reasons of its own.
     if (excuse === 'lost-connection' && fromUs + NEAR_US < crash.timeUs && crash.timeUs < toUs - NEAR_US)
       return 'unrecorded';
-    return excuse ?? DOUBTS[crash.cause] ?? markByAssertion(crash, this.broken);
+    return excuse ?? UNKNOWN_REASONS[crash.cause] ?? markByAssertion(crash, this.broken);
   }
 
   private judge(
     [first, ...others]: readonly CrashEvent[],
-    doubted: Anomaly | undefined,
+    inconclusive: Anomaly | undefined,
     firstWith: (reason: MarkReason) => Anomaly | undefined,
   ): Pick<CheckResult, 'verdict' | 'caveat' | 'summary'> {
     const more = others.length > 0 ? ` (and ${count(others.length, 'more crash', 'more crashes')})` : '';
     if (first) return { verdict: 'invalid', summary: `${titleOf(first)}${more}.` };
-    if (doubted)
-      return { verdict: 'unknown', summary: `Inconclusive: ${doubted.title}, and no fault of the run caused this.` };
+    if (inconclusive)
+      return {
+        verdict: 'unknown',
+        summary: `Inconclusive: ${inconclusive.title}, and no fault of the run caused this.`,
+      };
     const summary = `No ${firstWith('broken-assertion') ? 'other ' : ''}${firstWith('traitor') ? 'honest ' : ''}node crashed by itself.`;
     const lost = firstWith('unrecorded');
     if (lost) {
-      const doubt = `${lost.title}. Its thread tells of a lost connection, but no fault and no client had broken one.`;
-      return { verdict: 'valid', caveat: 'warning', summary: doubt };
+      const warning = `${lost.title}. Its thread tells of a lost connection, but no fault and no client had broken one.`;
+      return { verdict: 'valid', caveat: 'warning', summary: warning };
     }
     const exit = firstWith('companion-exit');
     if (exit)

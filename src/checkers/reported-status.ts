@@ -105,7 +105,7 @@ interface Reports {
    * The latest fall of each kind. It is provisional: a fault that restarted the process may explain it, and that
    * fault's event is recorded later.
    */
-  readonly doubtful: Map<Fall['kind'], Fall>;
+  readonly pendingFalls: Map<Fall['kind'], Fall>;
 }
 
 /** A term that a node had reported, and that a restart took from it too soon to prove anything. */
@@ -240,7 +240,7 @@ class StatusChecker implements StatusJudge {
   }
 
   private allFalls(): Fall[] {
-    const latest = [...this.nodes.values()].flatMap(({ doubtful }) => [...doubtful.values()]);
+    const latest = [...this.nodes.values()].flatMap(({ pendingFalls }) => [...pendingFalls.values()]);
     return [...this.falls, ...latest].sort((left, right) => left.timeUs - right.timeUs);
   }
 
@@ -311,23 +311,25 @@ class StatusChecker implements StatusJudge {
       const summary = [`${first.title}${more}, according to the nodes' status.`, ...warnings].join(' ');
       return { ...base, verdict: 'invalid', summary };
     }
-    const doubts = marked.filter(({ reason }) => reason === 'unacknowledged' || reason === 'unrepeated-digest');
-    const difference = doubts.find(({ reason }) => reason === 'unrepeated-digest');
+    const unproven = marked.filter(({ reason }) => reason === 'unacknowledged' || reason === 'unrepeated-digest');
+    const difference = unproven.find(({ reason }) => reason === 'unrepeated-digest');
     const notes = [
       ...(this.digests.applies && !difference ? [this.digests.held] : []),
       ...this.configurations.notes(),
       ...(this.logs.oddFall ? [NO_INDEX] : []),
       ...this.traitorNotes(),
     ];
-    if (warnings.length + doubts.length > 0) {
-      const said = doubts.map(({ title, fromUs = 0, story }) => `${title}, at ${showTime(fromUs)}. ${story.join(' ')}`);
+    if (warnings.length + unproven.length > 0) {
+      const said = unproven.map(
+        ({ title, fromUs = 0, story }) => `${title}, at ${showTime(fromUs)}. ${story.join(' ')}`,
+      );
       const summary = [...said, ...warnings, ...notes].join(' ');
       return {
         ...base,
         verdict: 'valid',
         caveat: 'warning',
         summary,
-        ...(doubts[0] && { suspect: suspectOf(doubts[0]) }),
+        ...(unproven[0] && { suspect: suspectOf(unproven[0]) }),
       };
     }
     const { caveat, summary } = this.whatHeld();
@@ -430,10 +432,10 @@ class StatusChecker implements StatusJudge {
 
   /** Forgets the falls that a restart explains. */
   private explainFalls(reports: Reports): void {
-    for (const [kind, fall] of reports.doubtful) {
+    for (const [kind, fall] of reports.pendingFalls) {
       fall.restarted = true;
       this.seen.fallAtRestart = true;
-      if (fall.mayRestart) reports.doubtful.delete(kind);
+      if (fall.mayRestart) reports.pendingFalls.delete(kind);
     }
     reports.restarted = true;
     reports.leadership = undefined;
@@ -514,7 +516,7 @@ class StatusChecker implements StatusJudge {
       `${node} reported ${before} before, and its process did not restart in between.`,
       `What is committed stays committed, so the ${this.words.progress} of a process never decreases.`,
     ];
-    this.doubt(reports, { kind: 'commit-index-fell', node, timeUs, story, mayRestart: true, drop, isBlank: false });
+    this.noteFall(reports, { kind: 'commit-index-fell', node, timeUs, story, mayRestart: true, drop, isBlank: false });
   }
 
   private observeTerm(node: NodeId, reports: Reports, value: number, status: NodeStatus, timeUs: Micros): void {
@@ -550,7 +552,7 @@ class StatusChecker implements StatusJudge {
           `A node keeps its ${name} on disk, because a node that forgets it can vote twice in one ${name}.`,
           ...(restarted ? [APPLIED_TERM] : []),
         ];
-        this.doubt(reports, {
+        this.noteFall(reports, {
           kind: 'term-fell',
           node,
           timeUs,
@@ -615,10 +617,10 @@ class StatusChecker implements StatusJudge {
    * Stores a fall as provisional, because a restart may still explain it. The previous fall of the same kind becomes
    * final: one restart explains at most one fall of each kind.
    */
-  private doubt({ doubtful }: Reports, fall: Fall): void {
-    const earlier = doubtful.get(fall.kind);
+  private noteFall({ pendingFalls }: Reports, fall: Fall): void {
+    const earlier = pendingFalls.get(fall.kind);
     if (earlier) this.falls.push(earlier);
-    doubtful.set(fall.kind, fall);
+    pendingFalls.set(fall.kind, fall);
   }
 
   private twoLeaders(term: number, leaders: ReadonlyMap<NodeId, Micros>): Anomaly {
@@ -651,7 +653,7 @@ class StatusChecker implements StatusJudge {
       leads: false,
       hadRole: false,
       restarted: false,
-      doubtful: new Map(),
+      pendingFalls: new Map(),
     }));
     return reports;
   }

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { compareCourse, type Step, stepsIn, stepsOf, withSteps } from '../campaign/changed/decisive-moment.js';
 import { measure } from '../campaign/changed/measure.js';
 import { MovedLocations } from '../campaign/changed/moved-locations.js';
 import { closest } from '../campaign/changed/nearby.js';
 import { type PlayedTry, playTry } from '../campaign/changed/one-try.js';
+import { compareEvents, type Step, stepsIn, stepsOf, withSteps } from '../campaign/changed/triggering-situation.js';
 import { ScheduleRecorder } from '../campaign/shrink/schedule-recorder.js';
 import { count } from '../core/kernel/count.js';
 import { groupBy } from '../core/kernel/maps.js';
@@ -17,7 +17,7 @@ import type { RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
 import { type Failure, nameOf } from '../results/verdict/failure.js';
 import { decidingRun } from '../results/verdict/judge.js';
-import type { Course } from '../run/record/course.js';
+import type { RunEvents } from '../run/record/run-events.js';
 import { isChanged, NOT_THE_PACKED } from './compare-replay.js';
 import { concludeReplay } from './conclude-replay.js';
 import { exitCodeOfRun } from './exit-codes.js';
@@ -31,7 +31,7 @@ export interface LostFailure {
   readonly loaded: LoadedReplay;
   readonly failure: Failure;
   readonly first: PlayedTry;
-  readonly course: Course;
+  readonly runEvents: RunEvents;
   /** How many nearby runs to try. */
   readonly tries: number;
 }
@@ -42,9 +42,9 @@ export interface LostFailure {
  * @returns the run that decides the exit code
  */
 export async function examineLostFailure(lost: LostFailure, store: ResultsStore, session: Session): Promise<RunRecord> {
-  const { loaded, failure, first, course, tries } = lost;
+  const { loaded, failure, first, runEvents, tries } = lost;
   const { options } = loaded;
-  const comparison = compareCourse(await stepsTo(lost), course, options.schedule?.firstLeader !== undefined);
+  const comparison = compareEvents(await stepsTo(lost), runEvents, options.schedule?.firstLeader !== undefined);
   session.print(`This ${options.schedule ? 'schedule' : 'replay'} did not lead to ${failure.rule}.`);
   if (!comparison) session.print('Assay cannot tell whether the run reached the situation that triggered the bug.');
   else if (!comparison.isReached)

@@ -16,7 +16,7 @@ import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
 import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js';
-import { byCause } from '../results/verdict/sightings.js';
+import { byCause } from '../results/verdict/occurrences.js';
 import { runsIn } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';

@@ -17,8 +17,8 @@ interface Findings {
    * Reasons why a trace without violations proves little, most important first. An element is false if its reason does
    * not apply. The first reason makes the verdict `unknown`.
    */
-  readonly doubts: readonly (string | false)[];
-  /** Why the cluster left the check next to nothing to judge. Used only if none of `doubts` applies. */
+  readonly unknownReasons: readonly (string | false)[];
+  /** Why the cluster left the check next to nothing to judge. Used only if none of `unknownReasons` applies. */
   readonly tooLittle?: string | false;
   /** The summary of a valid trace. */
   readonly ifValid: string;
@@ -27,19 +27,19 @@ interface Findings {
 }
 
 /**
- * Decides the verdict on a trace: `invalid` if there is a violation, otherwise `unknown` if there is a doubt, otherwise
- * `valid`.
+ * Decides the verdict on a trace: `invalid` if there is a violation, otherwise `unknown` if there is a reason for it,
+ * otherwise `valid`.
  */
 export function verdictOnTrace(findings: Findings): CheckResult {
-  const { checker, facts, coverage, violations, ifInvalid, doubts, tooLittle, ifValid, remark = '' } = findings;
+  const { checker, facts, coverage, violations, ifInvalid, unknownReasons, tooLittle, ifValid, remark = '' } = findings;
   const base = { checker, facts, ...(coverage && { coverage }), ...markedIn([findings]) };
   if (violations.total > 0) {
     const anomalies = violations.anomalies();
     const summary = `${ifInvalid} (${violations.rules().join(', ')}): ${anomalies[0]?.title}.${remark}`;
     return { ...base, verdict: 'invalid', summary, anomalies };
   }
-  const doubt = doubts.find((reason) => reason !== false);
-  if (doubt !== undefined) return { ...base, verdict: 'unknown', summary: `${doubt}${remark}`, anomalies: [] };
+  const why = unknownReasons.find((reason) => reason !== false);
+  if (why !== undefined) return { ...base, verdict: 'unknown', summary: `${why}${remark}`, anomalies: [] };
   if (tooLittle) {
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${tooLittle}${remark}`, anomalies: [] };
   }
@@ -47,23 +47,23 @@ export function verdictOnTrace(findings: Findings): CheckResult {
 }
 
 /**
- * The doubt for a trace with events that the check does not know; false if there are none.
+ * Why the verdict is unknown for a trace with events that the check does not know; false if there are none.
  *
  * @param foreign number of events that are not steps of the cluster's protocol and nodes
  * @param detail text to insert about those events, with a leading space
  */
-export function doubtForeignEvents(foreign: number, events: number, detail = ''): string | false {
+export function foreignEventsReason(foreign: number, events: number, detail = ''): string | false {
   if (foreign === 0) return false;
   const are = foreign === 1 ? 'is not a step' : 'are not steps';
   return `${grouped(foreign)} of ${count(events, 'event')} ${are} of this cluster${detail}, so the trace was not checked completely.`;
 }
 
 /**
- * The doubt for a trace that lacks the start of some nodes; false if it lacks none.
+ * Why the verdict is unknown for a trace that lacks the start of some nodes; false if it lacks none.
  *
  * @param silent nodes whose start is not in the trace
  * @param consumed what the trace holds: "120 events of 3 nodes"
  */
-export function doubtMissingStarts(silent: readonly NodeId[], consumed: string): string | false {
+export function missingStartsReason(silent: readonly NodeId[], consumed: string): string | false {
   return silent.length > 0 && `${silent.join(', ')} recorded no start, so the trace (${consumed}) is incomplete.`;
 }

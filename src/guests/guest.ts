@@ -186,7 +186,7 @@ export interface Kernel extends Equipment {
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   refused(refusal: Refusal): void;
   /** Says why a replay may differ. `why` continues "n1 …". */
-  doubtReplay(why: string): void;
+  warnOfReplay(why: string): void;
   /**
    * Advances the process's time to `timeUs` on the clock {@link Machine.nowUs}. A Linux program keeps time itself, and
    * reports its progress through this method.

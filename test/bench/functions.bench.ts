@@ -23,11 +23,11 @@ const KNOWN = {
 
 const LIBRARY = '/usr/share/gocode/src/github.com/hashicorp/raft';
 
-type Quarry = Pick<SearchOptions, 'system' | 'systemOptions'>;
+type GivenOptions = Pick<SearchOptions, 'system' | 'systemOptions'>;
 type Edit = readonly [file: string, from: string, to: string];
 
 /** Each builds a server with its race, or its fixed twin. No race has a system call in its window. */
-const RACES: Readonly<Record<string, (folder: string, isRacy: boolean) => Promise<Quarry>>> = {
+const RACES: Readonly<Record<string, (folder: string, isRacy: boolean) => Promise<GivenOptions>>> = {
   'go-cas': store('go', 'cas'),
   'c-cas': store('cc', 'cas'),
   'c-buffer': store('cc', 'buffer'),
@@ -63,11 +63,14 @@ export default async function functions([what, size, ...names]: readonly string[
   if (what === 'cost') return cost(catalogue, Number(size ?? 5));
   for (const name of names.length > 0 ? names : Object.keys(RACES)) {
     const folder = mkdtempSync(join(tmpdir(), 'assay-races-'));
-    const quarry = (await RACES[name]?.(folder, what !== 'fixed')) ?? { system: `${name}-guest`, systemOptions: {} };
+    const givenOptions = (await RACES[name]?.(folder, what !== 'fixed')) ?? {
+      system: `${name}-guest`,
+      systemOptions: {},
+    };
     const [before, stop] = [allCpuSeconds(), new AbortController()];
     let [seconds, holds] = [0, 0];
     const { record } = await hunt(
-      { ...quarry, seed: 1, without: what === 'unheld' ? ['stall'] : [] },
+      { ...givenOptions, seed: 1, without: what === 'unheld' ? ['stall'] : [] },
       {
         catalogue,
         store: new ResultsStore(folder),

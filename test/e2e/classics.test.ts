@@ -9,7 +9,7 @@ import { lacksSupervisor } from '../support/native.js';
 import { nightly } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
-/** Another release of Go takes another course, so no single seed is sure to show a bug. */
+/** Another release of Go leads to other events, so no single seed is sure to show a bug. */
 const MOST_SEEDS = 20;
 
 it('the table of classic bugs, their README and the server have the same twelve switches', () => {

@@ -51,8 +51,8 @@ describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () =
       const { narrative, checks } = await runInSimulator(['pysyncobj', ...change, ...options, ...load]);
       // Debian's release commits entries of earlier terms by counting. It also takes its commit index from any request,
       // even a late one (src/systems/finds.md).
-      const doubts = checks.filter(({ verdict }) => verdict !== 'valid');
-      const rules = doubts.map(({ anomalies }) => [...new Set(anomalies.map(({ kind }) => kind))]);
+      const notValid = checks.filter(({ verdict }) => verdict !== 'valid');
+      const rules = notValid.map(({ anomalies }) => [...new Set(anomalies.map(({ kind }) => kind))]);
       expect(rules, narrative.join(' ')).toEqual([['AdvanceCommitIndex', 'CommitMonotonic']]);
       expect(checks.find(({ checker }) => checker === 'membership')?.summary).toContain('carried out 2 changes');
     },

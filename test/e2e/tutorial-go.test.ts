@@ -44,7 +44,7 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
       const { folder, verdicts } = await followTutorial(TO_THE_LINE);
       expect(verdicts).toEqual(['invalid']);
       const [, debug = '', session = ''] = /^ {4}\$ (.*) --gdb n\d\n((?: {4}.*\n)+)/m.exec(PAGE) ?? [];
-      // Another processor or release of Go may take another course.
+      // Another processor or release of Go may lead to other events.
       const node = /as (n\d) logs/.exec(await shell(folder, debug))?.[1];
       const lines = session.trim().split(/\n */);
       const commands = lines.flatMap((line) => (line.startsWith('(gdb) ') ? `-ex '${line.slice(6)}'` : []));

@@ -8,7 +8,7 @@ const FAULTS: readonly (readonly [file: string, line: string])[] = [
   ['compose/yaml-file.ts', "if (/^```/m.test(text)) return 'Remove the l"],
   ['draw-episodes.ts', 'if (hasTraitors && !opensWithTraitors) retur'],
   ['certify/conclude-campaign.ts', 'if (budget === undefined || budget.leftOut.l'],
-  ['shrink/simpler-options.ts', 'if (hasSequences(options) || options.nemeses'],
+  ['shrink/simpler-options.ts', 'if (hasScriptedScenarios(options) || options.nemeses'],
   ['faults/majority-first.ts', 'if (!this.context.hasEvidence()) await this.'],
   ['rest/examine.ts', 'if (this.judge.isFailing) break;'],
   ['streams/http-requests.ts', 'if (answer && (answer.isComplete || (problem'],

@@ -97,7 +97,7 @@ describe.concurrent("a node's streams", () => {
     context.expect(await finish()).toBeUndefined();
   });
 
-  it('drop what does not fit: a doubt if the node is slow, a warning if it was paused', async (context) => {
+  it('drop what does not fit: an unknown verdict if the node is slow, a warning if it was paused', async (context) => {
     const limits = { input: 120_000, unreadUs: Number.POSITIVE_INFINITY };
     const slow = await lineCluster(context, 'exec sleep 600', { limits });
     const paused = await lineCluster(context, 'exec cat', { limits });

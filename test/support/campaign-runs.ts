@@ -7,7 +7,7 @@ import { notPerformed, type RunSummary } from '../../src/campaign/run-summary.js
 import { SIMULATED_TRAITS } from '../../src/core/contracts/traits.js';
 import { hash32 } from '../../src/core/kernel/hash.js';
 import { simBackend } from '../../src/guests/sim-backend.js';
-import type { Doubt } from '../../src/results/store/campaign-record.js';
+import type { UnknownReason } from '../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import type { RunOptions } from '../../src/results/store/run-record.js';
 import type { Failure } from '../../src/results/verdict/failure.js';
@@ -30,7 +30,7 @@ export function performHunted(options: RunOptions, catalogue: Catalogue, traces 
 }
 
 /** How a run of {@link imaginaryPool} ends. */
-export type Ending = 'valid' | Doubt['reason'] | Failure;
+export type Ending = 'valid' | UnknownReason['reason'] | Failure;
 
 /**
  * A fake pool that performs no runs: `decide` says how each ends. Runs finish out of order, as they do on threads.

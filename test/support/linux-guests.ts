@@ -42,7 +42,7 @@ export function outcomeOf(program: GuestProgram, seed: number, equipment: Equipm
       log: takeLog(guests.n1),
       calls: [...guests.n1.calls.values()],
       end: guests.crashes[0],
-      doubts: [...guests.n1.caveats.doubts],
+      replayWarnings: [...guests.n1.caveats.replayWarnings],
     };
   });
 }

@@ -1,6 +1,6 @@
 import { traitsByName } from '../../src/core/contracts/traits.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
-import { doubtOf } from '../../src/results/verdict/doubt.js';
+import { unknownReasonOf } from '../../src/results/verdict/unknown-reason.js';
 import { mayRepeat } from '../../src/results/verdict/unknowns.js';
 
 const MOST_RUNS = 4;
@@ -9,7 +9,7 @@ type Run = (seed: number) => Promise<RunRecord>;
 
 /** Whether a campaign would repeat this run. It would not if the run is unknown for a reason that may be a bug. */
 export function wasUnlucky(record: RunRecord): boolean {
-  return mayRepeat(doubtOf(record), traitsByName(record.options.backend));
+  return mayRepeat(unknownReasonOf(record), traitsByName(record.options.backend));
 }
 
 /** Repeats a run with the next seed as long as a campaign would, and returns the last one. */

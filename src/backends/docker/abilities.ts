@@ -6,7 +6,7 @@ import type { Ability, FaultKind } from '../../core/ports/faults.js';
 import { ABLE, throughAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
 import { maintenanceAbility } from '../maintenance.js';
-import { isWithin } from '../ties/volume-owners.js';
+import { isWithin } from '../start-and-volumes/volume-owners.js';
 import { upgradeAbility } from '../upgrades.js';
 import { DATA_DIR } from './containers/first-files.js';
 import { serverOf } from './server.js';

@@ -25,9 +25,9 @@ import { httpRequests } from '../http-requests.js';
 import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveDataFiles, saveLog } from '../saved-log.js';
-import type { TiedMachine } from '../ties/machines.js';
-import { PORTLESS_US, Restarts } from '../ties/restarts.js';
-import { startInOrder } from '../ties/start-order.js';
+import type { ClusterMachine } from '../start-and-volumes/machines.js';
+import { PORTLESS_US, Restarts } from '../start-and-volumes/restarts.js';
+import { startInOrder } from '../start-and-volumes/start-order.js';
 import { within } from '../within.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
@@ -81,7 +81,7 @@ export interface ClusterParts {
   readonly containers: ReadonlyMap<NodeId, NodeContainer>;
   /** `hasCommand`: whether a command runs from its start. */
   readonly companions: readonly { readonly container: NodeContainer; readonly hasCommand: boolean }[];
-  readonly machines: readonly TiedMachine[];
+  readonly machines: readonly ClusterMachine[];
   /** The sidecar that has the run's volumes. */
   readonly keeper: string;
   readonly publishedPorts: PublishedPorts;
@@ -173,7 +173,10 @@ export class DockerCluster implements Cluster {
     this.programs = hosted ? undefined : programs;
     this.crashes = new ContainerCrashes(options, programs.companions, this.clock, engineAheadMs);
     this.restarts = new Map(
-      parts.machines.map((ties) => [ties.id, new Restarts(ties.id, ties, { ...options, clock: this.clock })]),
+      parts.machines.map((startAndVolumes) => [
+        startAndVolumes.id,
+        new Restarts(startAndVolumes.id, startAndVolumes, { ...options, clock: this.clock }),
+      ]),
     );
     this.companions = new Map(
       parts.companions.map(({ container, hasCommand }) => [

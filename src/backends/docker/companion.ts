@@ -1,5 +1,5 @@
 import { msFromUs } from '../../core/kernel/units.js';
-import type { Restarts } from '../ties/restarts.js';
+import type { Restarts } from '../start-and-volumes/restarts.js';
 import type { ContainerCrashes } from './container-crashes.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { DockerPrograms } from './programs.js';

@@ -5,7 +5,7 @@ import { STREAMS } from '../../core/contracts/program.js';
 export interface Finding {
   readonly kind: 'flood' | 'long-line' | 'unread' | 'overflow' | 'under-way' | 'long-log' | 'long-file';
   /** Whether it makes the run untrustworthy, so that the verdict is `unknown`. If not, it is only a warning. */
-  readonly isDoubt: boolean;
+  readonly makesUnknown: boolean;
   /** A sentence that names the node, without the final full stop. */
   readonly text: string;
 }
@@ -16,7 +16,7 @@ export interface Finding {
  */
 export function checksOf(findings: readonly Finding[]): CheckResult[] {
   if (findings.length === 0) return [];
-  const worstFirst = [...findings].sort((left, right) => Number(right.isDoubt) - Number(left.isDoubt));
+  const worstFirst = [...findings].sort((left, right) => Number(right.makesUnknown) - Number(left.makesUnknown));
   const kinds = [...new Set(worstFirst.map(({ kind }) => kind))].map((kind) =>
     worstFirst.filter((finding) => finding.kind === kind),
   );
@@ -25,7 +25,9 @@ export function checksOf(findings: readonly Finding[]): CheckResult[] {
   return [
     {
       checker: STREAMS,
-      ...(findings.some(({ isDoubt }) => isDoubt) ? { verdict: 'unknown' } : { verdict: 'valid', caveat: 'warning' }),
+      ...(findings.some(({ makesUnknown }) => makesUnknown)
+        ? { verdict: 'unknown' }
+        : { verdict: 'valid', caveat: 'warning' }),
       summary: kinds.map(tell).join(' '),
       anomalies: [],
       facts: Object.fromEntries(kinds.map((same) => [same[0]?.kind, same.length])),

@@ -39,7 +39,7 @@ export class SavedFiles {
   findings(): Finding[] {
     return [...this.skipped].map(([file, lines]) => ({
       kind: 'long-file',
-      isDoubt: false,
+      makesUnknown: false,
       text: `The file ${file} lacks its last ${count(lines, 'line')}, because a run saves at most ${formatSize(this.mostSize)} of such files`,
     }));
   }

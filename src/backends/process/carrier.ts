@@ -95,7 +95,7 @@ export class Carrier {
     const text =
       `${most[0]} sent ${formatSize(most[1])} to other nodes. More than ${formatSize(this.mostUnderWay)} of messages were under way at once, so Assay made all ` +
       'nodes wait';
-    return [{ kind: 'under-way', isDoubt: true, text }];
+    return [{ kind: 'under-way', makesUnknown: true, text }];
   }
 
   private releaseStranded(): void {

@@ -158,7 +158,11 @@ export class Machine {
     const mayBeBlocked = ({ kind }: Finding) => kind === 'unread' && !this.isStopped;
     for (const found of end.findings) {
       const logEnd = found.kind === 'unread' && this.wasReady ? endOfLog(log.lines(process.startedUs)) : '';
-      this.findings.push({ ...found, text: found.text + logEnd, isDoubt: found.isDoubt && !mayBeBlocked(found) });
+      this.findings.push({
+        ...found,
+        text: found.text + logEnd,
+        makesUnknown: found.makesUnknown && !mayBeBlocked(found),
+      });
     }
     if (end.survivors.length > 0) onNote(`process ${end.survivors.join(', ')} of ${this.id} could not be killed`);
     this.ports.exchange.ended(this.id);

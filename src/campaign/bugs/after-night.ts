@@ -34,14 +34,14 @@ export function afterNight(
   for (const entry of [...entries]) entries.push(...splitOff(entry, entries));
   const news = entries.map((entry) => {
     const notes = notesOf(entry);
-    const isDoubted = symptomsOf(entry.bug).some(
+    const mayHaveRecurred = symptomsOf(entry.bug).some(
       (symptom) =>
         [...unexplained, ...entry.assumed].some((each) => looksLike(each, symptom)) ||
         tonight.listed?.some((each) => matches(symptom, each, 'alike')),
     );
-    if (isDoubted && !occurs(entry) && !entry.bug.fixed)
+    if (mayHaveRecurred && !occurs(entry) && !entry.bug.fixed)
       notes.push('But the campaign found a similar violation, which may be this bug.');
-    advance(entry, stateOf(entry, now, isDoubted), now, nights);
+    advance(entry, stateOf(entry, now, mayHaveRecurred), now, nights);
     return newsOf(entry, notes);
   });
   for (const [place, each] of news.entries())
@@ -78,13 +78,13 @@ function splitOff(entry: Entry, entries: readonly Entry[]): Entry[] {
   return [{ bug: part, replays: own, found: [], assumed: [] }];
 }
 
-/** @param isDoubted whether the campaign had a violation like it that nobody has examined */
-function stateOf(entry: Entry, now: BugMoment, isDoubted: boolean): BugState {
+/** @param mayHaveRecurred whether the campaign had a violation like it that nobody has examined */
+function stateOf(entry: Entry, now: BugMoment, mayHaveRecurred: boolean): BugState {
   const { bug, isNew, replays } = entry;
   // The shards of a night may be merged a second time.
   if (isNew || bug.lastSeen.at === now.at) return bug.state;
   if (occurs(entry)) return bug.fixed ? 'returned' : 'open';
-  if (!bug.fixed) return isGone(entry) && !isDoubted ? 'fixed' : 'undecided';
+  if (!bug.fixed) return isGone(entry) && !mayHaveRecurred ? 'fixed' : 'undecided';
   if (replays.every(({ tries }) => tries === 0)) return bug.state;
   return replays.some(({ conclusion }) => conclusion !== 'undecided') ? 'fixed' : 'undecided';
 }
@@ -161,14 +161,14 @@ function notesOf(entry: Entry): string[] {
   const tries = replays.reduce((sum, replay) => sum + replay.tries, 0);
   const unshrunk = [...found, ...assumed].reduce((sum, { runs }) => sum + runs, -found.length);
   const isClean = !isNew && !replays.some(({ conclusion }) => conclusion === 'occurs');
-  const doubts = [...new Set(replays.flatMap(({ why, tries: own }) => (own > 0 && why) || []))];
+  const reasons = [...new Set(replays.flatMap(({ why, tries: own }) => (own > 0 && why) || []))];
   return [
     isClean &&
       (tries > 0
         ? `The bug did not occur in ${count(tries, 'replay')} of its schedules.`
         : 'The schedules of this bug were not replayed.'),
     isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
-    !occurs(entry) && doubts.length > 0 && `A schedule is undecided, because ${enumerated(doubts)}.`,
+    !occurs(entry) && reasons.length > 0 && `A schedule is undecided, because ${enumerated(reasons)}.`,
     ...(occurs(entry) ? [] : (weakest(replays)?.notes ?? [])),
     !occurs(entry) &&
       replays.some(({ needsConfirmation }) => needsConfirmation) &&

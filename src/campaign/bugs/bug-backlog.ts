@@ -68,15 +68,13 @@ export class BugBacklog implements Backlog {
     const waiting = unexplained.filter(waits);
     const needed = waiting.find(({ isLater }) => !isLater) ?? (hasFailed ? undefined : waiting[0]);
     if (needed && this.made.unexplained < MOST.unexplained) return { occurrence: needed, kind: 'unexplained' };
-    const [doubtful] = [
-      ...waiting.map((occurrence) => ({ occurrence, doubt: 1 })),
+    const [best] = [
+      ...waiting.map((occurrence) => ({ occurrence, gain: 1 })),
       ...entries.flatMap(({ bug, assumed }) =>
-        assumed.filter(waits).map((occurrence) => ({ occurrence, doubt: doubtAbout(occurrence, bug) })),
+        assumed.filter(waits).map((occurrence) => ({ occurrence, gain: gainOfShrinking(occurrence, bug) })),
       ),
-    ].sort((left, right) => right.doubt - left.doubt);
-    return doubtful?.doubt && this.made.others < MOST.others
-      ? { occurrence: doubtful.occurrence, kind: 'others' }
-      : undefined;
+    ].sort((left, right) => right.gain - left.gain);
+    return best?.gain && this.made.others < MOST.others ? { occurrence: best.occurrence, kind: 'others' } : undefined;
   }
 
   /** @param isOptional whether the occurrence stays as it is if it cannot be shrunk */
@@ -110,7 +108,7 @@ export class BugBacklog implements Backlog {
 }
 
 /** How much is gained by shrinking an occurrence that looks like this bug: 0 if nothing. */
-function doubtAbout(occurrence: Occurrence, bug: Bug): number {
+function gainOfShrinking(occurrence: Occurrence, bug: Bug): number {
   const alike = symptomsOf(bug).filter((symptom) => looksLike(occurrence, symptom));
   const needs = metBy(alike.flatMap((symptom) => symptom.needs));
   const isOther = (trigger: string) => !metBy([trigger]).some((need) => needs.includes(need));

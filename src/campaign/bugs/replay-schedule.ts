@@ -110,7 +110,7 @@ export class ScheduleReplay {
     const wanted = share > 0 ? Math.ceil(Math.log(missed) / Math.log(1 - share)) : most;
     await triesOf(this.tries.run, this.tries, { mostTries: Math.min(most, Math.max(least, wanted)) });
     if (this.occurs()) return;
-    // A fix may itself keep the tries from the decisive moment, so they need only have had their faults.
+    // A fix may itself keep the tries from the triggering situation, so they need only have had their faults.
     if (this.tries.made.some(({ outcome }) => outcome !== 'missed')) this.result.conclusion = 'passed';
     else this.result.why = this.lastMiss();
   }

@@ -127,8 +127,8 @@ export function withCalibration(
 }
 
 /**
- * Raises the time limit to 30 s if the adapter rejects the run as it is. A run of fault sequences normally has a short
- * time limit, because it lasts until the sequences end anyway.
+ * Raises the time limit to 30 s if the adapter rejects the run as it is. A run of scripted scenarios normally has a
+ * short time limit, because it lasts until the scenarios end anyway.
  */
 export function longEnough(options: RunOptions, catalogue: Catalogue): RunOptions {
   const system = find('system', options.system, catalogue.systems);

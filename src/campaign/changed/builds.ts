@@ -95,15 +95,15 @@ export async function measureNew(
   const { played: needed } = neededAfter(before);
   /** Whether only wide tries are missing, and fewer than it would take to reach the moment often enough. */
   const widens = (own: Measurement) => {
-    const { sameCourse, otherCourse } = lacking(ofAll(own), before);
+    const { sameEvents, otherEvents } = lacking(ofAll(own), before);
     return (
       own.failed === 0 &&
-      otherCourse === Math.max(0, needed - earlier.wide) &&
-      sameCourse * own.tries > needed * own.reached
+      otherEvents === Math.max(0, needed - earlier.wide) &&
+      sameEvents * own.tries > needed * own.reached
     );
   };
   const tries = await triesOf(run, build, {
-    isEnough: (own) => own.failed > 0 || lacking(ofAll(own), before).sameCourse === 0 || widens(own) || isHopeless(own),
+    isEnough: (own) => own.failed > 0 || lacking(ofAll(own), before).sameEvents === 0 || widens(own) || isHopeless(own),
   });
   if (!widens(measurementOf(tries))) return measurementOf(tries, before);
   const paced = await triesOf(run, build, {

@@ -6,9 +6,9 @@ import { cleanRunsForTenth, cleanRunsNeeded, type FailureRate } from './clean-ru
 export interface Measurement {
   readonly tries: number;
   readonly failed: number;
-  /** The tries with timings of their own that reached the decisive moment, and all that failed. */
+  /** The tries with timings of their own that reached the triggering situation, and all that failed. */
   readonly reached: number;
-  /** The tries with timings of their own that had all their faults, but took another course. */
+  /** The tries with timings of their own that had all their faults, but had other events. */
   readonly diverted: number;
   /** The tries at another pace that had all their faults. */
   readonly wide: number;
@@ -46,9 +46,9 @@ export function measurementOf(tries: readonly Try[], before?: Before): Measureme
 }
 
 /**
- * The clean tries that a build needs: those that `reached` the moment. But a fix may itself change the course. Then it
- * needs the `played` ones, whatever their faults met, and as many again at another pace. Those would show the failure
- * of a build that has only become slower or faster.
+ * The clean tries that a build needs: those that `reached` the situation. But a fix may itself change the events. Then
+ * it needs the `played` ones, whatever their faults met, and as many again at another pace. Those would show the
+ * failure of a build that has only become slower or faster.
  */
 export function neededAfter(before: Before): { readonly reached: number; readonly played: number } {
   const needed = (rate: FailureRate) =>
@@ -61,11 +61,11 @@ export function neededAfter(before: Before): { readonly reached: number; readonl
 export function lacking(
   { reached, diverted, wide }: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
   before: Before,
-): { readonly sameCourse: number; readonly otherCourse: number } {
+): { readonly sameEvents: number; readonly otherEvents: number } {
   const needed = neededAfter(before);
   return {
-    sameCourse: Math.max(0, needed.reached - reached),
-    otherCourse: Math.max(0, needed.played - reached - diverted) + Math.max(0, needed.played - wide),
+    sameEvents: Math.max(0, needed.reached - reached),
+    otherEvents: Math.max(0, needed.played - reached - diverted) + Math.max(0, needed.played - wide),
   };
 }
 
@@ -79,14 +79,14 @@ export interface Passes {
   readonly passes: number;
   readonly forTenth: number;
   /** Whether they are all tries that had their faults, and not only those that reached the moment. */
-  readonly isOtherCourse: boolean;
+  readonly hasOtherEvents: boolean;
 }
 
 export function passesOf(clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>, before: Before): Passes {
-  const isOtherCourse = lacking(clean, before).otherCourse === 0;
-  const among = ({ reached, diverted }: Omit<Counts, 'failed'>): number => reached + (isOtherCourse ? diverted : 0);
+  const hasOtherEvents = lacking(clean, before).otherEvents === 0;
+  const among = ({ reached, diverted }: Omit<Counts, 'failed'>): number => reached + (hasOtherEvents ? diverted : 0);
   const share = 'assumed' in before ? before.assumed : before.failed / among(before);
-  return { passes: among(clean), forTenth: cleanRunsForTenth(share), isOtherCourse };
+  return { passes: among(clean), forTenth: cleanRunsForTenth(share), hasOtherEvents };
 }
 
 /** How often the failure occurred among the tries that reached the moment, and among all that had their faults. */

@@ -8,7 +8,7 @@ import { type SeenFunction, shortName } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
 import type { Try } from '../../results/store/strategy-states.js';
-import type { Course } from '../../run/record/course.js';
+import type { RunEvents } from '../../run/record/run-events.js';
 
 /** The code may have moved into another function, so some neighbours are always of others. */
 const MOST_NEIGHBOURS = { all: 8, ofSameFunction: 6 } as const;
@@ -31,7 +31,7 @@ export interface AwaitedLocation {
 
 export function awaitedLocations(
   { faults }: Schedule,
-  { injections, startUs }: Pick<Course, 'injections' | 'startUs'>,
+  { injections, startUs }: Pick<RunEvents, 'injections' | 'startUs'>,
   functions: readonly Pick<SeenFunction, 'name' | 'firstUs'>[],
 ): AwaitedLocation[] {
   const entered = injections.flatMap(({ at }) => at?.function ?? []);

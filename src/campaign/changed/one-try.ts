@@ -4,7 +4,6 @@ import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
 import type { Setup } from '../../results/store/setup.js';
 import type { Try } from '../../results/store/strategy-states.js';
-import { doubtOf } from '../../results/verdict/doubt.js';
 import {
   type Failure,
   failureIn,
@@ -16,11 +15,12 @@ import {
   showsFailure,
 } from '../../results/verdict/failure.js';
 import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
-import { Course } from '../../run/record/course.js';
+import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
+import { RunEvents } from '../../run/record/run-events.js';
 import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
-import { compareCourse, type Step, stepsOf } from './decisive-moment.js';
 import { type AwaitedLocation, awaitedLocations } from './moved-locations.js';
+import { compareEvents, type Step, stepsOf } from './triggering-situation.js';
 import { whyUnchecked } from './unchecked.js';
 
 /** A try, and what else its run has shown of the build. */
@@ -55,7 +55,7 @@ export async function playTry(
 
 /** Follows a run, and tells what it says about a failure that it was to show. */
 export class TryWatch {
-  readonly course = new Course();
+  readonly runEvents = new RunEvents();
   readonly listeners: Pick<TrialEnvironment, 'onEvent' | 'onDiskLoss' | 'onFunctions'>;
   private functions: readonly SeenFunction[] | undefined;
 
@@ -63,7 +63,7 @@ export class TryWatch {
     private readonly options: RunOptions,
     private readonly failure: Failure,
   ) {
-    const { onEvent, onDiskLoss } = this.course;
+    const { onEvent, onDiskLoss } = this.runEvents;
     const onFunctions = (view: Functions): void => {
       this.functions = view.all();
     };
@@ -71,17 +71,18 @@ export class TryWatch {
   }
 
   conclude(record: RunRecord): WatchedTry {
-    const { course, failure, functions = [] } = this;
+    const { runEvents, failure, functions = [] } = this;
     const { schedule } = this.options;
-    const tried = tryOf(record, course, failure);
+    const tried = tryOf(record, runEvents, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
     const finding = findingOf(record.checks, failure);
-    const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: course.startUs }));
+    const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: runEvents.startUs }));
     const mayHaveMoved = schedule?.faults.some(({ at }) => at) && isOfOtherProgram(schedule, record.facts);
     return {
       ...tried,
       setup: setupOfRun(record, failure),
-      awaited: schedule && mayHaveMoved ? awaitedLocations(schedule, course, [...functions, ...operations]) : undefined,
+      awaited:
+        schedule && mayHaveMoved ? awaitedLocations(schedule, runEvents, [...functions, ...operations]) : undefined,
       renamed: finding && !sameFailure(failure, failureIn(finding)) ? failureIn(finding) : undefined,
       told: shown && toldBy(record, shown),
     };
@@ -97,15 +98,15 @@ export function toldBy({ checks, narrative, story }: RunRecord, failure: Failure
   };
 }
 
-export function tryOf(record: RunRecord, course: Course, failure: Failure): Try {
+export function tryOf(record: RunRecord, runEvents: RunEvents, failure: Failure): Try {
   if (showsFailure(record, failure)) return { outcome: 'failed' };
   const other = firstFailureOf(record);
   const { schedule } = record.options;
-  const unjudged = whyUnjudged(record, course, failure);
+  const unjudged = whyUnjudged(record, runEvents, failure);
   if (unjudged) return { outcome: 'missed', why: unjudged, ...(other && { other }) };
   const unchecked = whyUnchecked(record, failure, schedule?.failedOn);
   if (unchecked) return { outcome: 'missed', why: unchecked, isUnchecked: true, ...(other && { other }) };
-  const comparison = schedule && compareCourse(stepsFor(schedule), course, schedule.firstLeader !== undefined);
+  const comparison = schedule && compareEvents(stepsFor(schedule), runEvents, schedule.firstLeader !== undefined);
   if (!comparison || (comparison.isReached && !comparison.isCutElsewhere))
     return { outcome: 'passed', ...(other && { other }) };
   const why = comparison.isReached ? 'a power failure truncated a file at a different offset' : comparison.how;
@@ -134,8 +135,8 @@ function hasOnlyOtherReports({ checks }: RunRecord, failure: Failure): boolean {
   );
 }
 
-/** Why the run could not have shown the failure, whatever its course. */
-function whyUnjudged(record: RunRecord, { operations, hasCrashed }: Course, failure: Failure): string | undefined {
+/** Why the run could not have shown the failure, whatever its events. */
+function whyUnjudged(record: RunRecord, { operations, hasCrashed }: RunEvents, failure: Failure): string | undefined {
   const { error, cutOff, checks, counts, options } = record;
   if (error) return error.message;
   const other = firstFailureOf(record);
@@ -145,8 +146,8 @@ function whyUnjudged(record: RunRecord, { operations, hasCrashed }: Course, fail
     return `the run had ${nameOf(other ?? { rule: 'another violation', checker: own.checker })}`;
   if (own?.verdict === 'unknown') return `the check ${own.checker} could not decide`;
   if (operations.length > 0 && counts.ok === 0) return 'no operation succeeded';
-  const doubt = doubtOf(record);
-  // A schedule needs no more evidence than its own course.
-  const isExcused = options.schedule && doubt?.reason === 'thin-evidence';
-  return doubt && !isExcused ? doubt.summary.replace(/\.$/, '') : undefined;
+  const why = unknownReasonOf(record);
+  // A schedule needs no more evidence than its own events.
+  const isExcused = options.schedule && why?.reason === 'thin-evidence';
+  return why && !isExcused ? why.summary.replace(/\.$/, '') : undefined;
 }

@@ -26,7 +26,7 @@ export function requestOfTry(failure: Failure, options: RunOptions, title: strin
     title,
     options,
     keeps: 'failed',
-    observes: 'course',
+    observes: 'runEvents',
     tries: failure,
     // A search may have drawn a load that is too hard for a correct system.
     judgesService: SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK,

@@ -39,12 +39,12 @@ export function isHold({ name, options }: Pick<Nemesis, 'name' | 'options'>): bo
 
 /** The nemeses that give this crash to the audit of an episode. Empty if the run cannot have it. */
 export async function auditWith(crash: AuditCrash, run: RunOptions, possible: PossibleRuns): Promise<Nemesis[]> {
-  const { catalogue, quarry } = possible.target;
+  const { catalogue, givenOptions } = possible.target;
   const name = crash === 'kill' ? 'kill' : 'power';
   if (crash === 'none' || !possible.kinds.includes(name) || !isBuiltInNemesis(name, catalogue)) return [];
   const damage = {
-    ...(crash === 'unsynced' && { damage: quarry.posixDisk ? 'posix-unsynced' : 'unsynced' }),
-    ...(crash === 'unsynced' && quarry.without?.includes('recent-names') && { without: 'recent-names' }),
+    ...(crash === 'unsynced' && { damage: givenOptions.posixDisk ? 'posix-unsynced' : 'unsynced' }),
+    ...(crash === 'unsynced' && givenOptions.without?.includes('recent-names') && { without: 'recent-names' }),
   };
   const nemesis = { name, options: { after: 'episode', ...damage } };
   const mayHave = ({ name, options }: Nemesis) => possible.keeps(run, { name, options: { ...options, episode: '1' } });

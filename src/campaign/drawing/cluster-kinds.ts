@@ -10,7 +10,7 @@ import { exposed, exposingOutline } from './exposure.js';
 import type { Need } from './families.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { episodeScale, guestScale, type Scale, SIMULATED, serverScale, waitingScale } from './scales.js';
-import { placeOf, type Quarry } from './target.js';
+import { type GivenOptions, placeOf } from './target.js';
 
 export type ClusterKind =
   | 'references'
@@ -71,30 +71,30 @@ function ofDisk({ target, kinds }: PossibleRuns): Need | false {
 
 /** Whether the runs have test commands in place of clients. */
 export function hasCommands(
-  quarry: Pick<Quarry, 'system' | 'systemOptions' | 'workload'>,
+  givenOptions: Pick<GivenOptions, 'system' | 'systemOptions' | 'workload'>,
   catalogue: Catalogue,
 ): boolean {
-  const system = findSystem(quarry, catalogue);
-  const name = quarry.workload?.name ?? (system.lacksClient && TEST_COMMANDS);
+  const system = findSystem(givenOptions, catalogue);
+  const name = givenOptions.workload?.name ?? (system.lacksClient && TEST_COMMANDS);
   return Boolean(name && runsCommands({ system, workload: findWorkload(system, name, catalogue) }));
 }
 
 /** Whether the nodes are servers that the simulator runs as Linux programs. Their hunts play episodes. */
-export async function hasCostlyStart(quarry: Quarry, catalogue: Catalogue): Promise<boolean> {
-  const { system, backend, traits } = placeOf(quarry, catalogue);
+export async function hasCostlyStart(givenOptions: GivenOptions, catalogue: Catalogue): Promise<boolean> {
+  const { system, backend, traits } = placeOf(givenOptions, catalogue);
   if (!areGuests(system, traits) || nodeTraitsOf(system).program) return false;
-  const options = parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
+  const options = parseOptions(`system ${system.name}`, system.options, givenOptions.systemOptions);
   return hasThreads(await find('backend', backend, catalogue.backends).abilities(system, undefined, options));
 }
 
-export function kindOf(quarry: Quarry, catalogue: Catalogue): ClusterKind {
-  const { system, traits } = placeOf(quarry, catalogue);
-  if (hasCommands(quarry, catalogue)) return traits.virtualTime ? 'simulatedCommands' : 'realCommands';
+export function kindOf(givenOptions: GivenOptions, catalogue: Catalogue): ClusterKind {
+  const { system, traits } = placeOf(givenOptions, catalogue);
+  if (hasCommands(givenOptions, catalogue)) return traits.virtualTime ? 'simulatedCommands' : 'realCommands';
   if (runsServers(traits)) return 'realServers';
   if (mostlyWaits(traits)) return 'processes';
-  if (areGuests(system, traits)) return quarry.episodes ? 'simulatedServers' : 'guests';
-  if (quarry.traces === false) return 'untraced';
-  const options = parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
-  const run = { nodes: nodeIds(quarry.nodes ?? system.defaultNodes), options, inOrder: true, steadyClocks: true };
+  if (areGuests(system, traits)) return givenOptions.episodes ? 'simulatedServers' : 'guests';
+  if (givenOptions.traces === false) return 'untraced';
+  const options = parseOptions(`system ${system.name}`, system.options, givenOptions.systemOptions);
+  const run = { nodes: nodeIds(givenOptions.nodes ?? system.defaultNodes), options, inOrder: true, steadyClocks: true };
   return system.traceSpecification || system.traceCheckers(run).length > 0 ? 'references' : 'untraced';
 }

@@ -59,12 +59,12 @@ const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
 export interface Episode {
   readonly nemeses: Nemeses;
-  /** The name of the classic that it plays. */
-  readonly classic?: string | undefined;
+  /** The name of the standard scenario that it plays. */
+  readonly scenario?: string | undefined;
 }
 
 interface Settings {
-  /** Whether the episodes are classics, which leave less to chance. Default: false. */
+  /** Whether the episodes are standard scenarios, which leave less to chance. Default: false. */
   readonly isScript?: boolean;
   /** How many episodes cost as much as a start of the cluster. Default: 0. */
   readonly startCost?: number | undefined;
@@ -94,7 +94,7 @@ export class EpisodeDrawer {
       nemeses: [],
     };
     const expectedMs = electionMsOf(target.timing ?? {}) * target.slowdownWith(run.systemOptions);
-    const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
+    const fewKeys = withFewKeys(run, target.workloadOf(run), target.givenOptions.workload?.options);
     this.random = new Random(run.seed).fork('episodes');
     this.electionMs = within(SERVER_TEMPOS, expectedMs / WRITTEN_FOR_MS) * WRITTEN_FOR_MS;
     this.hasKeys = fewKeys !== undefined;
@@ -203,7 +203,7 @@ function fitted(
   const most = nemesis.name === 'kill' || nemesis.name === 'power' ? restarts : MOST_ROUNDS;
   const rounds = within({ from: 1, to: most }, Math.round(lengthMs / (durationMs + intervalMs)));
   const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
-  // A step of a sequence plays one round.
+  // A step of a scripted scenario plays one round.
   return { ...nemesis, options: { ...(!('after' in options) && { rounds: String(rounds) }), ...options, ...pace } };
 }
 

@@ -3,15 +3,15 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { crashShare } from './audits.js';
 import { isScripted } from './chosen-nemeses.js';
-import { ALL_CLASSICS, type Classic } from './classics.js';
 import { type ClusterKind, kindOf, MANNERS } from './cluster-kinds.js';
 import { type Episode, EpisodeDrawer, type InEpisodes, withEpisodes } from './draw-episodes.js';
 import { type Cluster, type Family, familiesWith, type Need, onlyFamily, schedulesOf } from './families.js';
 import { again, changed, type Drawn, drawWorkload, freshRun, type Outline, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
 import type { DirectedSchedule } from './schedules/notation.js';
+import { ALL_STANDARD_SCENARIOS, type StandardScenario } from './standard-scenarios.js';
 import { drawSwarm } from './swarm.js';
-import { type Quarry, Target } from './target.js';
+import { type GivenOptions, Target } from './target.js';
 
 /** What is not left to chance in a fresh run. */
 interface Wanted {
@@ -38,12 +38,12 @@ export class RunDrawer {
   private surveyed: Promise<PossibleRuns> | undefined;
 
   constructor(
-    quarry: Quarry,
+    givenOptions: GivenOptions,
     catalogue: Catalogue,
-    readonly families = familiesWith(quarry.nemeses),
+    readonly families = familiesWith(givenOptions.nemeses),
   ) {
-    this.kind = kindOf(quarry, catalogue);
-    this.target = new Target(quarry, catalogue, MANNERS[this.kind].scaleFor);
+    this.kind = kindOf(givenOptions, catalogue);
+    this.target = new Target(givenOptions, catalogue, MANNERS[this.kind].scaleFor);
   }
 
   possible(): Promise<PossibleRuns> {
@@ -56,20 +56,20 @@ export class RunDrawer {
     return (await this.firstPossible(seed, { families })).run;
   }
 
-  /** The classics that this cluster can have, each with only its first possible schedule. */
-  async possibleClassics(): Promise<Classic[]> {
-    if (isScripted(this.target.quarry.nemeses)) return [];
+  /** The standard scenarios that this cluster can have, each with only its first possible schedule. */
+  async possibleScenarios(): Promise<StandardScenario[]> {
+    if (isScripted(this.target.givenOptions.nemeses)) return [];
     const cluster = await this.clusterOf(this.target.plain(0));
-    const possible: Classic[] = [];
-    for (const classic of ALL_CLASSICS.filter(({ needs }) => needs.every(cluster.has))) {
-      const schedule = await cluster.possible.firstOf(classic.schedules);
-      if (schedule) possible.push({ ...classic, schedules: [schedule] });
+    const possible: StandardScenario[] = [];
+    for (const scenario of ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.every(cluster.has))) {
+      const schedule = await cluster.possible.firstOf(scenario.schedules);
+      if (schedule) possible.push({ ...scenario, schedules: [schedule] });
     }
     return possible;
   }
 
-  /** A run of few nodes that plays this classic. */
-  drawClassic({ name, schedules, prefers, needs }: Classic, seed: number): Promise<Drawn> {
+  /** A run of few nodes that plays this standard scenario. */
+  drawScenario({ name, schedules, prefers, needs }: StandardScenario, seed: number): Promise<Drawn> {
     const { target } = this;
     const plain = target.plain(seed);
     const workload = target.workloads.find((each) => each.name === prefers) ?? target.workloadOf(plain);
@@ -84,21 +84,21 @@ export class RunDrawer {
   }
 
   /**
-   * A run with one episode for each of these classics.
+   * A run with one episode for each of these standard scenarios.
    *
    * @param startCost see {@link crashShare}. The last audit always has a crash.
    */
-  async drawClassics(classics: readonly Classic[], seed: number, startCost?: number): Promise<InEpisodes> {
+  async drawScenarios(scenarios: readonly StandardScenario[], seed: number, startCost?: number): Promise<InEpisodes> {
     const possible = await this.possible();
-    const first = await (classics[0] ? this.drawClassic(classics[0], seed) : this.firstPossible(seed));
+    const first = await (scenarios[0] ? this.drawScenario(scenarios[0], seed) : this.firstPossible(seed));
     const drawer = new EpisodeDrawer(first, possible, { isScript: true, startCost });
-    // Classics get twice as many crashes as other episodes.
+    // Standard scenarios get twice as many crashes as other episodes.
     const crashesEvery = Math.round(1 / (2 * crashShare(startCost)));
     const episodes: Episode[] = [];
-    for (const [place, { name, schedules }] of classics.entries()) {
-      const crash = (classics.length - 1 - place) % crashesEvery === 0 ? 'unsynced' : 'none';
+    for (const [place, { name, schedules }] of scenarios.entries()) {
+      const crash = (scenarios.length - 1 - place) % crashesEvery === 0 ? 'unsynced' : 'none';
       episodes.push({
-        classic: name,
+        scenario: name,
         nemeses: await drawer.audited(drawer.faultsOf(schedules[0] ?? [], place), crash),
       });
     }

@@ -39,7 +39,7 @@ export async function exposed(run: RunOptions, possible: PossibleRuns, random: R
  * Makes the traitors fall silent before the final reads. Normally clients outvote an honest node whose state is wrong.
  * With the traitors silent, a read that needs a quorum succeeds only if all honest nodes agree.
  */
-function withSilence(run: RunOptions, { system, quarry }: Target): RunOptions {
+function withSilence(run: RunOptions, { system, givenOptions }: Target): RunOptions {
   const isTreason = ({ name }: RunOptions['nemeses'][number]) => name === 'byzantine';
   const nemeses = run.nemeses.some(isTreason)
     ? run.nemeses
@@ -48,7 +48,7 @@ function withSilence(run: RunOptions, { system, quarry }: Target): RunOptions {
   return {
     ...run,
     concurrency: Math.min(run.concurrency, SILENT.mostClients),
-    systemOptions: { ...run.systemOptions, ...reads, ...quarry.systemOptions },
+    systemOptions: { ...run.systemOptions, ...reads, ...givenOptions.systemOptions },
     nemeses: nemeses.map((each) =>
       isTreason(each) ? { ...each, options: { ...each.options, stay: 'true', last: 'silent' } } : each,
     ),

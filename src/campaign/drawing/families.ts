@@ -27,8 +27,8 @@ import { CHANGES_WHILE_DOWN, MAINTENANCE } from './schedules/operations.js';
 import { OUTAGES } from './schedules/outages.js';
 import { AT_FUNCTIONS } from './schedules/races.js';
 import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
+import { sampleScriptedScenarios, scriptedScenariosFor } from './schedules/scripted-scenarios.js';
 import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
-import { sequencesFor, someSequences } from './schedules/sequences.js';
 import { TRAITORS } from './schedules/traitors.js';
 import { LASTING_TWINS, TWINS } from './schedules/twins.js';
 
@@ -139,7 +139,7 @@ export const FAMILIES: readonly Family[] = [
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
   { name: 'compound faults',    weight: 200, needs: ['successor', 'messages'],   schedules: WITHOUT_EPISODES, isAlone: true },
-  { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
+  { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: scriptedScenarios,        isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: [...TWINS, ...LASTING_TWINS], isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
@@ -181,6 +181,9 @@ export function nemesesOf(which: 'built-in' | 'other'): Family['schedules'] {
   };
 }
 
-function sequences({ possible, has }: Cluster, random: Random): DirectedSchedule[] {
-  return someSequences(sequencesFor(possible.kinds, !has('successor'), possible.target.catalogue), random);
+function scriptedScenarios({ possible, has }: Cluster, random: Random): DirectedSchedule[] {
+  return sampleScriptedScenarios(
+    scriptedScenariosFor(possible.kinds, !has('successor'), possible.target.catalogue),
+    random,
+  );
 }

@@ -87,7 +87,7 @@ export function wishesOf(schedule: DirectedSchedule): Wishes {
 
 /** Draws the rest of a run: the times of its faults, the options of its system and workload, and its load. */
 export function freshRun(target: Target, outline: Outline, random: Random): RunOptions {
-  const { system, quarry, scale } = target;
+  const { system, givenOptions, scale } = target;
   const { schedule, workload } = outline;
   const wishes = wishesOf(schedule);
   const hasDefaults = outline.hasDefaults || wishes.fixes !== undefined;
@@ -96,7 +96,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
       ? { system: 1, faults: 1 }
       : scale.tempo(random.fork('tempo'), () => target.electionMs());
   const drawn = target.isVariable && !hasDefaults ? drawSystemOptions(target, outline, tempo.system, random) : {};
-  const systemOptions = { ...variedAmong(system, drawn), ...quarry.systemOptions };
+  const systemOptions = { ...variedAmong(system, drawn), ...givenOptions.systemOptions };
   const faultTempo = tempo.faults * target.slowdownWith(systemOptions);
   const load = random.fork('load');
   const wishedRate = Math.round(between(load, scale.rates));
@@ -134,7 +134,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
       ),
       ...acceptedBy(workload.options, scale.workloadOptions),
       ...(hasBoundaries && acceptedBy(workload.options, { values: 'boundary' })),
-      ...quarry.workload?.options,
+      ...givenOptions.workload?.options,
     },
     nemeses,
     timeLimitMs,
@@ -157,7 +157,7 @@ export function drawFaults(
   schedule: DirectedSchedule,
   tempo: number,
   random: Random,
-  systemOptions: RunOptions['systemOptions'] = target.quarry.systemOptions,
+  systemOptions: RunOptions['systemOptions'] = target.givenOptions.systemOptions,
 ): { nemeses: RunOptions['nemeses']; neededMs: number | undefined } {
   const { outageFactor, longestDelayMs = Infinity, jumpMs, slowSyncMs, damagesFiles } = target.scale;
   const stretch = { tempo, outageFactor, longestMs: longestDelayMs };
@@ -169,12 +169,12 @@ export function drawFaults(
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
     const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${place}`));
     const isTooFast =
-      target.quarry.episodes &&
+      target.givenOptions.episodes &&
       name === 'disk' &&
       isBuiltInNemesis(name, target.catalogue) &&
       msOf(options.delay) < LEAST_DISK_DELAY_MS;
     const delay = isTooFast && { delay: asMs(LEAST_DISK_DELAY_MS) };
-    const given = entryFor(nemesis, target.quarry.nemeses)?.options;
+    const given = entryFor(nemesis, target.givenOptions.nemeses)?.options;
     return { name, options: { ...options, ...jump, ...delay, ...damage, ...breaks, ...given }, ifPossible: true };
   });
   return { nemeses, neededMs };
@@ -185,8 +185,8 @@ function drawBreaks(
   systemOptions: RunOptions['systemOptions'],
   random: Random,
 ): Record<string, string> {
-  const { system, traits, catalogue, quarry } = target;
-  const isAllowed = isBuiltInNemesis('partition', catalogue) && !quarry.without?.includes(EARLY_BREAK);
+  const { system, traits, catalogue, givenOptions } = target;
+  const isAllowed = isBuiltInNemesis('partition', catalogue) && !givenOptions.without?.includes(EARLY_BREAK);
   if (!isAllowed || !areGuests(system, traits) || !random.chance(EARLY_BREAKS.share)) return {};
   const { program } = nodeTraitsOf(system);
   const hasTcp = !program || orUndefined(() => program.program(system.options.parse(systemOptions)).hasConnections);
@@ -208,7 +208,7 @@ function drawDamage(
 ): Record<string, string> {
   const plugin = target.catalogue.nemeses.get(nemesis);
   if (!plugin?.damagesFiles) return {};
-  const { without = [], posixDisk = false } = target.quarry;
+  const { without = [], posixDisk = false } = target.givenOptions;
   const drawn = acceptedBy(plugin.options, random.pick(damageChoices(without, posixDisk)));
   if (wished === 'unsynced' && posixDisk) return { ...drawn, damage: 'posix-unsynced' };
   return wished === undefined ? drawn : { ...drawn, damage: without.includes(wished) ? 'none' : wished };

@@ -56,10 +56,10 @@ function obstacleToTraitors(ability: Ability, catalogue: Catalogue): string | un
 
 /** @throws AssayError unless the runs can have the traitors that `--with-traitors` asks for */
 export async function requireTraitors(
-  { quarry, system, traits, backend, catalogue }: Target,
+  { givenOptions, system, traits, backend, catalogue }: Target,
   nodes: number,
 ): Promise<void> {
-  const { withTraitors, without = [] } = quarry;
+  const { withTraitors, without = [] } = givenOptions;
   if (withTraitors === undefined) return;
   if (without.includes('byzantine'))
     throw new AssayError(

@@ -46,7 +46,7 @@ export interface Measurement {
 export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {
   const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
   const measuring = {
-    nemeses: isUnrestricted('partition', drawer.target.quarry.nemeses)
+    nemeses: isUnrestricted('partition', drawer.target.givenOptions.nemeses)
       ? [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }]
       : [],
     timeLimitMs: 20_000 / haste,

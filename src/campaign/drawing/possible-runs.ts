@@ -43,12 +43,12 @@ export class PossibleRuns {
   ) {}
 
   static async of(target: Target): Promise<PossibleRuns> {
-    const { catalogue, quarry } = target;
-    const { without = [] } = quarry;
+    const { catalogue, givenOptions } = target;
+    const { without = [] } = givenOptions;
     const planned = (run: RunOptions) => planRun(run, catalogue).catch(() => undefined);
     const kinds: FaultKind[] = [];
     const all = [...catalogue.nemeses.keys()].map((name) => ({ name, options: {} }));
-    for (const { name, options } of quarry.nemeses ?? all) {
+    for (const { name, options } of givenOptions.nemeses ?? all) {
       if (without.includes(name)) continue;
       const plan = await planned({ ...target.plain(0), nemeses: [{ name, options, ifPossible: true }] });
       const own = plan?.nemeses[0]?.kinds ?? [];
@@ -58,7 +58,7 @@ export class PossibleRuns {
     const bases: RunOptions[] = [];
     for (let set = 0; set <= (target.isVariable ? OPTION_SETS : 0); set++) {
       const drawn = set === 0 ? {} : drawOptions(target.system.options, new Random(set), OTHER_CHOICES);
-      const base = { ...target.plain(0), nemeses: [], systemOptions: { ...drawn, ...quarry.systemOptions } };
+      const base = { ...target.plain(0), nemeses: [], systemOptions: { ...drawn, ...givenOptions.systemOptions } };
       if (await planned(base)) bases.push(base);
     }
     const onSeveral = await planned({ ...target.plain(0), nemeses: [], processors: 2 });
@@ -130,9 +130,12 @@ export class PossibleRuns {
    * Leaves out the nemeses and clients that a correct system with these options does not tolerate, and aims no fault at a
    * leader where there is none. Undefined if no such run is possible.
    */
-  async tolerable(given: RunOptions, without = this.target.quarry.without ?? []): Promise<RunOptions | undefined> {
+  async tolerable(
+    given: RunOptions,
+    without = this.target.givenOptions.without ?? [],
+  ): Promise<RunOptions | undefined> {
     const { system, catalogue } = this.target;
-    const { nemeses: chosen } = this.target.quarry;
+    const { nemeses: chosen } = this.target.givenOptions;
     const { mostFaulty: _earlier, ...aimed } = withChosenOnly(given, chosen, (run) =>
       this.target.hasNoLeader(run) ? withoutLeader(run, catalogue) : run,
     );
@@ -170,11 +173,11 @@ export class PossibleRuns {
 
   /** Adds the last resort of a simulated run, if the system and the user allow a fault that can serve as one. */
   async withEvidence(run: RunOptions): Promise<RunOptions> {
-    const { catalogue, quarry } = this.target;
-    for (const name of quarry.nemeses ? ['partition', 'pause', 'kill', 'power'] : ['partition']) {
+    const { catalogue, givenOptions } = this.target;
+    for (const name of givenOptions.nemeses ? ['partition', 'pause', 'kill', 'power'] : ['partition']) {
       if (!isBuiltInNemesis(name, catalogue) || !(await this.allows(name))) continue;
       const longer = await this.tolerable(withLastResort(run, this.target.hasNoLeader(run), name));
-      if (longer && (!quarry.nemeses || longer.nemeses.length > run.nemeses.length)) return longer;
+      if (longer && (!givenOptions.nemeses || longer.nemeses.length > run.nemeses.length)) return longer;
     }
     return run;
   }
@@ -182,7 +185,7 @@ export class PossibleRuns {
   /** Whether the run has a leader that others can replace, and the user and the system allow partitions. */
   async mayCutLeader(run: RunOptions): Promise<boolean> {
     if (run.nodes < 3 || this.target.hasNoLeader(run)) return false;
-    if (!isUnrestricted('partition', this.target.quarry.nemeses)) return false;
+    if (!isUnrestricted('partition', this.target.givenOptions.nemeses)) return false;
     return this.keeps(run, { name: 'partition', options: {}, ifPossible: true });
   }
 
@@ -190,8 +193,10 @@ export class PossibleRuns {
   async ask(nemesis: Nemesis): Promise<boolean> {
     for (const base of this.bases) if (await this.keeps(base, nemesis)) return true;
     // If the plain run is impossible for another reason, that says nothing about the nemesis. The first draw reports it.
-    const { catalogue, quarry } = this.target;
-    return this.bases.length === 0 && catalogue.nemeses.has(nemesis.name) && !quarry.without?.includes(nemesis.name);
+    const { catalogue, givenOptions } = this.target;
+    return (
+      this.bases.length === 0 && catalogue.nemeses.has(nemesis.name) && !givenOptions.without?.includes(nemesis.name)
+    );
   }
 
   /** Whether the run may have this nemesis. */

@@ -16,14 +16,17 @@ import { isUnrestricted } from './chosen-nemeses.js';
 import type { Scale } from './scales.js';
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
-export interface Quarry extends Omit<SearchOptions, 'seed' | 'calibration' | 'startTimeoutMs'> {
+export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration' | 'startTimeoutMs'> {
   /** Whether each run has many episodes, because its start is costly. Default: false. */
   readonly episodes?: boolean;
 }
 
-export function placeOf(quarry: Quarry, catalogue: Catalogue): Pick<Target, 'system' | 'backend' | 'traits'> {
-  const system = findSystem(quarry, catalogue);
-  const backend = quarry.backend ?? defaultBackendOf(system, quarry.systemOptions);
+export function placeOf(
+  givenOptions: GivenOptions,
+  catalogue: Catalogue,
+): Pick<Target, 'system' | 'backend' | 'traits'> {
+  const system = findSystem(givenOptions, catalogue);
+  const backend = givenOptions.backend ?? defaultBackendOf(system, givenOptions.systemOptions);
   return { system, backend, traits: traitsOf(backend, catalogue) };
 }
 
@@ -44,11 +47,11 @@ export class Target {
   private areCrashesLimited: boolean | undefined;
 
   constructor(
-    readonly quarry: Quarry,
+    readonly givenOptions: GivenOptions,
     readonly catalogue: Catalogue,
     private readonly scaleFor: (timing?: Calibration) => Scale,
   ) {
-    const { system, backend, traits } = placeOf(quarry, catalogue);
+    const { system, backend, traits } = placeOf(givenOptions, catalogue);
     this.system = system;
     this.backend = backend;
     this.traits = traits;
@@ -57,8 +60,8 @@ export class Target {
     const { program, image } = nodeTraitsOf(system);
     this.isVariable = variesOptions(system) ?? (traits.virtualTime && !program && !image);
     this.hasOwnSpecification = Boolean(system.hasSpecification && system.ownSteps?.(this.chosenOptions()));
-    this.workloads = quarry.workload
-      ? [findWorkload(system, quarry.workload.name, catalogue)]
+    this.workloads = givenOptions.workload
+      ? [findWorkload(system, givenOptions.workload.name, catalogue)]
       : workloadsFor(system, catalogue);
   }
 
@@ -84,12 +87,12 @@ export class Target {
   /** A run without a partition measures a leaderless system. That says nothing if the user has ruled partitions out. */
   credible(measured: Calibration): Calibration {
     const { leaderless: _, ...figures } = measured;
-    return isUnrestricted('partition', this.quarry.nemeses) ? measured : figures;
+    return isUnrestricted('partition', this.givenOptions.nemeses) ? measured : figures;
   }
 
   /** A run without faults, with the defaults of the system and its main workload. */
   plain(seed: number): RunOptions {
-    const { system, systemOptions, workload: chosen, nodes = this.system.defaultNodes } = this.quarry;
+    const { system, systemOptions, workload: chosen, nodes = this.system.defaultNodes } = this.givenOptions;
     const { name } = this.workloads.find((each) => each.name === RUN_DEFAULTS.workload) ?? this.workloads[0] ?? {};
     const workload = { workload: name ?? RUN_DEFAULTS.workload, workloadOptions: chosen?.options ?? {} };
     // An adapter that asks for more patience knows that its clients need it.
@@ -100,7 +103,7 @@ export class Target {
 
   /** The options that the user gave, and defaults for the others. */
   chosenOptions(): Record<string, unknown> {
-    return parseOptions(`system ${this.system.name}`, this.system.options, this.quarry.systemOptions);
+    return parseOptions(`system ${this.system.name}`, this.system.options, this.givenOptions.systemOptions);
   }
 
   workloadOf({ workload }: Pick<RunOptions, 'workload'>): Workload {
@@ -119,7 +122,7 @@ export class Target {
 
   /** The longest election, if the adapter says so. */
   electionMs(options = this.chosenOptions()): number | undefined {
-    return this.system.steadiness?.(options, this.quarry.nodes ?? this.system.defaultNodes)?.electionMs;
+    return this.system.steadiness?.(options, this.givenOptions.nodes ?? this.system.defaultNodes)?.electionMs;
   }
 
   /** The factor by which these options make elections longer than the measured ones. 1 if that is unknown. */
@@ -137,9 +140,9 @@ export class Target {
 
   /** The most nodes that may be traitors or crash in the run. Default: a run with the user's options. */
   mostFaulty(run: Pick<RunOptions, 'systemOptions' | 'nodes'> = this.plain(0)): number | undefined {
-    const { system, quarry } = this;
+    const { system, givenOptions } = this;
     const options = parseOptions(`system ${system.name}`, system.options, run.systemOptions);
-    return quarry.withTraitors ?? mostFaultyFor(system, options, run.nodes);
+    return givenOptions.withTraitors ?? mostFaultyFor(system, options, run.nodes);
   }
 
   /** Whether crashed nodes count against {@link mostFaulty}. */
@@ -152,13 +155,17 @@ export class Target {
   get drawsSizes(): boolean {
     const { takesAnySize = this.isVariable } = this.scale;
     // A number of traitors suits only one size.
-    return (this.quarry.nodes ?? this.quarry.withTraitors) === undefined && takesAnySize && !keepsSize(this.system);
+    return (
+      (this.givenOptions.nodes ?? this.givenOptions.withTraitors) === undefined &&
+      takesAnySize &&
+      !keepsSize(this.system)
+    );
   }
 
   /** The sizes of clusters. One is repeated to make it more likely. */
   sizes(): readonly number[] {
     const { leastNodes = 1, mostNodes = Infinity, defaultNodes } = this.system;
-    if (!this.drawsSizes) return [this.quarry.nodes ?? defaultNodes];
+    if (!this.drawsSizes) return [this.givenOptions.nodes ?? defaultNodes];
     const sizes = leastNodes <= 2 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
     return sizes.map((size) => Math.min(size, mostNodes));
   }

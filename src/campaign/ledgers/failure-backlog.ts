@@ -4,7 +4,7 @@ import type { RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { NEW_RUNS, shareOf } from '../../results/store/time-spent.js';
 import { failureOf } from '../../results/verdict/failure.js';
-import { byCause } from '../../results/verdict/sightings.js';
+import { byCause } from '../../results/verdict/occurrences.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
 import type { Backlog, QueueEnvironment, ShrinkTask, TaskSettings } from './shrink-queue.js';
 

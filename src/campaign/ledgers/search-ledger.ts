@@ -3,12 +3,12 @@ import { sumByName } from '../../core/kernel/sum-by-name.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
-import { episodesIn, sequencesIn } from '../../results/store/run-record.js';
+import { countScenarios, episodesIn } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
+import { byCause, isApart, sumOfOccurrences } from '../../results/verdict/occurrences.js';
 import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
-import { byCause, isApart, sumOfSightings } from '../../results/verdict/sightings.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
 import { triggerOf } from '../../results/verdict/triggers.js';
 import { mayBeBug, mayRepeat } from '../../results/verdict/unknowns.js';
@@ -73,8 +73,8 @@ export class SearchLedger implements Ledger {
     if (!isInterrupted(run) || run.stoppedBy === 'budget') this.addToTally(run, isReplaced);
     else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
     const { record } = this;
-    if (record.hunt && run.sightings)
-      record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
+    if (record.hunt && run.failureOccurrences)
+      record.sightings = sumOfOccurrences([...(record.sightings ?? []), ...run.failureOccurrences]);
     this.addFailures(run);
     if (record.hunt && run.yields) this.addVariant(run);
     this.discardUnused(run.runId);
@@ -98,7 +98,7 @@ export class SearchLedger implements Ledger {
     const traits = traitsOf(run.backend, this.environment.catalogue);
     // An undecided run that cannot be replayed may show a bug, so its folder is kept for the user to inspect.
     const isOpen = doubt !== undefined && !traits.replayable && !mayRepeat(doubt, traits) && !isInterrupted(run);
-    // A second try does not settle a doubt that may be a bug.
+    // A second try does not settle an unknown verdict that may be a bug.
     const role = isOpen ? 'required' : isReplaced && mayRepeat(doubt, traits) ? 'replaced' : 'drawn';
     const isKept =
       isOpen ||
@@ -122,8 +122,8 @@ export class SearchLedger implements Ledger {
     }
     const messages = sumOfReadings([search.messages, readingOf(run)]);
     if (messages) search.messages = messages;
-    // Do not count the sequences of an inconclusive run: it may have skipped some.
-    const later = run.verdict === 'unknown' ? 0 : sequencesIn(options) - 1;
+    // Do not count the scripted scenarios of an inconclusive run: it may have skipped some.
+    const later = run.verdict === 'unknown' ? 0 : countScenarios(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
     if (run.verdict !== 'unknown' && episodesIn(options) > 0)
       search.episodes = (search.episodes ?? 0) + episodesIn(options);
@@ -139,9 +139,12 @@ export class SearchLedger implements Ledger {
    * counts only if another fault has triggered it.
    */
   private addFailures(run: RunSummary): void {
-    const { failures, later = [], sightings = [] } = run;
+    const { failures, later = [], failureOccurrences = [] } = run;
     const hasOwnTrigger = (place: number): boolean => {
-      const [seen, earlier] = [sightings[failures.length + place], sightings.slice(0, failures.length + place)];
+      const [seen, earlier] = [
+        failureOccurrences[failures.length + place],
+        failureOccurrences.slice(0, failures.length + place),
+      ];
       return seen !== undefined && isApart(seen, earlier) && earlier.some((each) => triggerOf(each) !== undefined);
     };
     const consequences = (from: number) => {
@@ -157,13 +160,13 @@ export class SearchLedger implements Ledger {
     }
   }
 
-  private addVariant({ sightings = [], runId }: RunSummary): void {
+  private addVariant({ failureOccurrences = [], runId }: RunSummary): void {
     if (runId === undefined) return;
-    for (const seen of sightings) {
+    for (const seen of failureOccurrences) {
       const [failure, closest] = [this.found(seen), closestTo(seen)];
       if (!failure || !closest) continue;
       if (failure.smallest?.runId === runId) failure.closest = closest;
-      else if (seen === sightings[0] && isNewVariant(seen, failure))
+      else if (seen === failureOccurrences[0] && isNewVariant(seen, failure))
         failure.variants = [...(failure.variants ?? []), { closest, runId }];
     }
   }

@@ -11,7 +11,7 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { MOST_MOVED_US } from '../../run/faults/landmarks.js';
 import { revisionOfSchedule } from '../../run/record/corrections.js';
-import { Leaders } from '../../run/record/course.js';
+import { Leaders } from '../../run/record/run-events.js';
 
 /** What a run knows of the parts that its violation involves. Times count from the start of the load. */
 export interface Involved {

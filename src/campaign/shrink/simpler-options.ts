@@ -1,5 +1,5 @@
 import { msFromUs } from '../../core/kernel/units.js';
-import { hasSequences, type RunOptions } from '../../results/store/run-record.js';
+import { hasScriptedScenarios, type RunOptions } from '../../results/store/run-record.js';
 import type { Simplification } from './shrinker.js';
 
 /** Ends the load right after the violation, because later operations and faults cannot have influenced it. */
@@ -62,7 +62,7 @@ export function fewerOptions<Options extends RunOptions>(
 export const oneRound: Simplification<RunOptions> = {
   name: 'one round',
   candidates({ options }) {
-    if (hasSequences(options) || options.nemeses.every((nemesis) => 'rounds' in nemesis.options)) return [];
+    if (hasScriptedScenarios(options) || options.nemeses.every((nemesis) => 'rounds' in nemesis.options)) return [];
     const nemeses = options.nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, rounds: '1' } }));
     return [{ ...options, nemeses }];
   },

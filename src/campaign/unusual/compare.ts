@@ -6,7 +6,7 @@ import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { OFTEN } from './observer.js';
 import { isComplaint, isOfLine, isOfProgram, signOfFunction, signOfOption } from './signs.js';
-import type { Course, Logged } from './stored-signs.js';
+import type { EventsToViolation, Logged } from './stored-signs.js';
 import { addTally, emptyTally } from './tally.js';
 
 /** An episode before a violation may hold its cause. So with this many valid runs, those episodes no longer count. */
@@ -36,12 +36,12 @@ const LEAST_FAILING = 3;
 /** An option stands out if chance would give it to all failing runs less often than this. */
 const CHANCE = 0.01;
 
-const MOST = { leads: 12, doubtful: 8, followers: 8 } as const;
+const MOST = { leads: 12, weak: 8, followers: 8 } as const;
 
 /** The failing run that is compared. */
 export interface Suspect {
   readonly failure: Failure;
-  readonly course: Course;
+  readonly events: EventsToViolation;
   /** The system's options that the user did not choose. */
   readonly drawn: Readonly<Record<string, unknown>>;
   /** Those of them that shrinking tried in vain to reset. */
@@ -56,21 +56,21 @@ interface Sides {
 type Found = UnusualSign & { readonly complains?: boolean };
 
 /** What the run has that valid runs lack. Undefined if there is nothing to say. */
-export function compare({ failure, course, drawn, kept }: Suspect, tallies: SignTallies): Unusual | undefined {
+export function compare({ failure, events, drawn, kept }: Suspect, tallies: SignTallies): Unusual | undefined {
   const beginnings = tallies.valid.runs < ENOUGH_RUNS ? tallies.beginnings : emptyTally();
   const valid = beginnings.runs > 0 ? [tallies.valid, beginnings].reduce(addTally, emptyTally()) : tallies.valid;
   const failing = tallies.failing.find((each) => sameFailure(each.failure, failure))?.tally ?? emptyTally();
   const sides = { valid, failing };
   const options = optionsOf(drawn, kept, { valid: tallies.valid, failing });
-  const hasSigns = course.lines.length + course.entries.length > 0;
+  const hasSigns = events.lines.length + events.entries.length > 0;
   if (!hasSigns && options.length === 0) return undefined;
-  const found = valid.runs === 0 ? [] : [...linesOf(course, sides), ...functionsOf(course, sides)];
+  const found = valid.runs === 0 ? [] : [...linesOf(events, sides), ...functionsOf(events, sides)];
   const ranked = found
     .sort((left, right) => byWeight(left, right, valid.runs))
     .map(({ complains: _, ...sign }): UnusualSign => sign);
   const signs = [
     ...ranked.filter(({ doubt }) => !doubt).slice(0, MOST.leads),
-    ...ranked.filter(({ doubt }) => doubt).slice(0, MOST.doubtful),
+    ...ranked.filter(({ doubt }) => doubt).slice(0, MOST.weak),
   ];
   const alone = Object.entries(valid.had).filter(([sign, runs]) => runs === 1 && isOfProgram(sign)).length;
   return {
@@ -88,11 +88,11 @@ export function compare({ failure, course, drawn, kept }: Suspect, tallies: Sign
   };
 }
 
-function linesOf(course: Course, sides: Sides): Found[] {
+function linesOf(events: EventsToViolation, sides: Sides): Found[] {
   const { valid } = sides;
   const known = groupBy(Object.keys(valid.had).filter(isOfLine).flatMap(patternsOf), (pattern) => pattern);
   const isVariant = (sign: string) => patternsOf(sign).some((each) => (known.get(each)?.length ?? 0) >= VARIANTS);
-  return [...groupBy(course.lines, ({ sign }) => sign)].flatMap(([sign, nodes]): Found[] => {
+  return [...groupBy(events.lines, ({ sign }) => sign)].flatMap(([sign, nodes]): Found[] => {
     const counts = countsOf(sign, sides);
     if (counts.valid === 0 && (valid.lacksLines || isVariant(sign))) return [];
     const told = ({ text, node, number, timeUs }: Logged['first'], times: number) => {
@@ -107,13 +107,13 @@ function linesOf(course: Course, sides: Sides): Found[] {
     const isFlood = times >= Math.max(OFTEN, factor * mostIfValid) && calmTimes < FLOOD.calm;
     if (counts.valid > 0 && isFlood && firstLater) {
       const flood = { ...told(firstLater, times - calmTimes), ...counts, mostIfValid };
-      return [{ ...flood, ...doubtOf(flood, course, sides) }];
+      return [{ ...flood, ...caveatOf(flood, events, sides) }];
     }
     if (!isRare(counts, sides)) return [];
     const earliest = nodes.reduce((best, each) => (each.first.timeUs < best.first.timeUs ? each : best));
     const shown = isFlood ? loudest : earliest;
     const line = { ...told(shown.first, shown.times), ...counts };
-    return [{ ...line, ...doubtOf(line, course, sides) }];
+    return [{ ...line, ...caveatOf(line, events, sides) }];
   });
 }
 
@@ -124,9 +124,9 @@ function patternsOf(sign: string): string[] {
   return words.length < 3 ? [] : words.map((_, at) => words.with(at, '*').join(' '));
 }
 
-function functionsOf(course: Course, sides: Sides): Found[] {
+function functionsOf(events: EventsToViolation, sides: Sides): Found[] {
   const bursts: UnusualSign[] = [];
-  for (const { name, source, node, timeUs } of course.entries) {
+  for (const { name, source, node, timeUs } of events.entries) {
     const counts = countsOf(signOfFunction(name), sides);
     if (!isRare(counts, sides)) continue;
     const sign = { kind: 'function' as const, text: name, ...(source && { source }), node, timeUs, ...counts };
@@ -140,7 +140,7 @@ function functionsOf(course: Course, sides: Sides): Found[] {
     if (burst) {
       burst.followers ??= { first: [], all: 0 };
       if (burst.followers.all++ < MOST.followers) burst.followers.first.push({ name, ...(source && { source }) });
-    } else bursts.push({ ...sign, ...doubtOf(sign, course, sides) });
+    } else bursts.push({ ...sign, ...caveatOf(sign, events, sides) });
   }
   return bursts;
 }
@@ -153,9 +153,9 @@ function isRare(counts: Pick<UnusualSign, 'valid' | 'failing'>, { valid, failing
   return counts.valid === 0 || (counts.valid <= RARE * valid.runs && 2 * counts.failing > failing.runs);
 }
 
-function doubtOf(
+function caveatOf(
   sign: UnusualSign,
-  { faults }: Course,
+  { faults }: EventsToViolation,
   { valid, failing }: Sides,
 ): Pick<UnusualSign, 'doubt' | 'fault'> {
   const begun = faults.filter(({ fromUs }) => fromUs <= sign.timeUs);

@@ -17,10 +17,10 @@ import {
   sameFailure,
 } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
-import { byCause } from '../../results/verdict/sightings.js';
+import { byCause } from '../../results/verdict/occurrences.js';
 import { CERTIFICATE_FILES } from '../certificate/schema.js';
 import { compare } from './compare.js';
-import { readCourse } from './stored-signs.js';
+import { readEventsToViolation } from './stored-signs.js';
 
 /** Later failures are mostly consequences of these. */
 const MOST_FAILURES = 8;
@@ -75,7 +75,7 @@ async function explainRun(folder: RunFolder, failure: Failure, campaign: Campaig
   const unusual = compare(
     {
       failure,
-      course: await readCourse(folder, run, provenAtUs(anomaly)),
+      events: await readEventsToViolation(folder, run, provenAtUs(anomaly)),
       drawn: Object.fromEntries(Object.entries(run.options.systemOptions).filter(([name]) => !(name in chosen))),
       kept: failures.find((each) => sameFailure(each, failure))?.keptOptions ?? [],
     },

@@ -33,7 +33,7 @@ interface FaultTimes {
 }
 
 /** What a run did up to its violation. */
-export interface Course {
+export interface EventsToViolation {
   readonly lines: readonly Logged[];
   readonly entries: readonly FunctionEntry[];
   /** In the order in which they began. */
@@ -41,7 +41,11 @@ export interface Course {
 }
 
 /** @throws if the run's history or a log is unreadable */
-export async function readCourse(folder: RunFolder, { options }: RunRecord, untilUs: Micros): Promise<Course> {
+export async function readEventsToViolation(
+  folder: RunFolder,
+  { options }: RunRecord,
+  untilUs: Micros,
+): Promise<EventsToViolation> {
   const stored = orUndefined(() =>
     functionEntriesSchema.parse(JSON.parse(readFileSync(folder.file(FUNCTIONS_FILE), 'utf8'))),
   );

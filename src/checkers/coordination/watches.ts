@@ -85,18 +85,18 @@ class WatchedEventsChecker extends StepChecker {
     for (const topic of this.topics.values()) this.findGaps(topic);
     const { written, watches, events } = this.counts;
     const unseen = [...this.topics].filter(([, topic]) => lastOf(topic) >= topic.reached).map(([name]) => name);
-    const doubt =
+    const unknownReason =
       written === 0 || events === 0
         ? 'No watch delivered an event, so there is nothing to check.'
         : unseen.length > 0
           ? `At the end of the run, no watch of ${unseen.join(', ')} delivered the last events. Those events may be lost or late.`
           : undefined;
     return this.result('Wrong events', this.counts, {
-      verdict: doubt === undefined ? 'valid' : 'unknown',
+      verdict: unknownReason === undefined ? 'valid' : 'unknown',
       // Each event that came was judged. Those that did not come are a matter of liveness.
-      ...(doubt !== undefined && { isSafety: false }),
+      ...(unknownReason !== undefined && { isSafety: false }),
       summary:
-        doubt ??
+        unknownReason ??
         `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} from ${count(written, 'write')}, each event once, in order and without gaps.`,
     });
   }

@@ -5,7 +5,7 @@ import { Contradiction, type EtcdOperation } from './contradiction.js';
 import { Facts } from './facts.js';
 import { GapSearch } from './fill-gaps.js';
 import { gapsOf } from './gaps.js';
-import { KeyCourse } from './key-course.js';
+import { KeyTimeline } from './key-timeline.js';
 import type { Leases } from './leases.js';
 import { narrow } from './narrow-gaps.js';
 import { RevisionOrder } from './revision-order.js';
@@ -44,7 +44,7 @@ export function decide(history: EtcdHistory, watches: readonly Watch[], { pulse 
     const suspicious = checkCompactions(operations, refusals, order, partial);
     const known = { order, facts, leases, pulse };
     if (partial) {
-      for (const key of facts.keys.keys()) new KeyCourse(key, known).follow(true);
+      for (const key of facts.keys.keys()) new KeyTimeline(key, known).follow(true);
       return { verdict: 'legal', suspicious, tried: 0 };
     }
     const gaps = gapsOf(known);

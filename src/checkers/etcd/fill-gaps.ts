@@ -149,8 +149,8 @@ export class GapSearch {
     const noise = () => (this.restarts === 0 ? 0 : this.random.float() * (1 + (this.restarts % 4)));
     const { fillers, obstacles, exhausted } = this.lookahead.choices(gap, noise);
     const culprits = new Set<Gap>();
-    for (const course of obstacles) {
-      blame(course.influences(gap.revision - 1, this.known.leases.isLeased(course.key)), culprits);
+    for (const timeline of obstacles) {
+      blame(timeline.influences(gap.revision - 1, this.known.leases.isLeased(timeline.key)), culprits);
     }
     for (const { used } of exhausted) blame(used, culprits);
     return { gap, mark: this.replay.mark(), untried: fillers, culprits };
@@ -158,9 +158,9 @@ export class GapSearch {
 
   /** Adds to `culprits` the gaps up to `revision` that can influence the operation's result. */
   private blameOperation(operation: EtcdOperation, revision: number, culprits: Set<Gap>): void {
-    const { courses } = this.narrowed;
-    for (const key of this.replay.keysRead(operation, courses.keys())) {
-      blame(courses.get(key)?.influences(revision, true) ?? [], culprits);
+    const { timelines } = this.narrowed;
+    for (const key of this.replay.keysRead(operation, timelines.keys())) {
+      blame(timelines.get(key)?.influences(revision, true) ?? [], culprits);
     }
     const { input } = operation;
     for (const step of input.f === 'txn' ? [...input.then, ...input.otherwise] : []) {

@@ -1,7 +1,7 @@
 import { firstAt } from '../../core/kernel/binary-search.js';
 import type { EtcdState } from '../models/etcd-store.js';
 import type { Filler, Gap, HiddenWrite, Known, Pool } from './gaps.js';
-import type { Cost, KeyCourse, Opening } from './key-course.js';
+import type { Cost, KeyTimeline, Opening } from './key-timeline.js';
 import type { Narrowed } from './narrow-gaps.js';
 
 /** How many gaps to look ahead when checking that the keys allow enough writes to fill them. */
@@ -15,7 +15,7 @@ export interface Choices {
   /** The fillers that may work, the most promising last. */
   readonly fillers: Filler[];
   /** The keys whose states exclude the other fillers. */
-  readonly obstacles: ReadonlySet<KeyCourse>;
+  readonly obstacles: ReadonlySet<KeyTimeline>;
   /** The pools that have no request left for this gap. */
   readonly exhausted: readonly Pool[];
 }
@@ -55,7 +55,7 @@ export class Lookahead {
     const spare = gap.fillers.length === 1 ? HORIZON : this.spareWrites(gap);
     if (typeof spare !== 'number') return { fillers: [], obstacles: spare, exhausted: [] };
     const forced = needs.map(({ opening }) => opening).filter((opening) => !this.after(opening, undefined));
-    const obstacles = new Set<KeyCourse>();
+    const obstacles = new Set<KeyTimeline>();
     const exhausted: Pool[] = [];
     const scored: (readonly [Filler, number])[] = [];
     for (const filler of gap.fillers) {
@@ -64,8 +64,8 @@ export class Lookahead {
       const refused = writes.find((write) => !this.after(openings.get(write.key) as Opening, write));
       const obstacle = refused
         ? openings.get(refused.key)
-        : forced.find(({ course }) => !writes.some(({ key }) => key === course.key));
-      if (obstacle) obstacles.add(obstacle.course);
+        : forced.find(({ timeline }) => !writes.some(({ key }) => key === timeline.key));
+      if (obstacle) obstacles.add(obstacle.timeline);
       else if (request === undefined || request.call > gap.deadline) exhausted.push(pool);
       // Give an acknowledged request the top score. Its answer carries this revision, so it is by far the most likely
       // filler.
@@ -112,14 +112,14 @@ export class Lookahead {
    * Later facts may require certain writes to a key. Returns how many of these needed writes each gap must supply on
    * average. If the gaps cannot supply enough, returns the keys that together need too many.
    */
-  private pressure({ index }: Gap, needs: readonly Need[]): number | Set<KeyCourse> {
+  private pressure({ index }: Gap, needs: readonly Need[]): number | Set<KeyTimeline> {
     let total = 0;
     let pressure = 0;
     for (const [at, { opening, writes }] of needs.entries()) {
       total += writes;
       const end = firstAt(this.gaps, ({ revision }) => revision > opening.due);
       if (total > (this.capacity[end] as number) - (this.capacity[index] as number)) {
-        return new Set(needs.slice(0, at + 1).map((need) => need.opening.course));
+        return new Set(needs.slice(0, at + 1).map((need) => need.opening.timeline));
       }
       pressure = Math.max(pressure, total / (end - index));
     }
@@ -131,23 +131,23 @@ export class Lookahead {
    * written. The slack is the number of writes allowed minus the number required. If it is negative, returns the keys
    * that together allow too few.
    */
-  private spareWrites(gap: Gap): number | Set<KeyCourse> {
-    const allowed = new Map<KeyCourse, { due: number; left: number }>();
-    const consulted = new Set<KeyCourse>();
+  private spareWrites(gap: Gap): number | Set<KeyTimeline> {
+    const allowed = new Map<KeyTimeline, { due: number; left: number }>();
+    const consulted = new Set<KeyTimeline>();
     const end = Math.min(this.gaps.length, gap.index + HORIZON);
     let spare = 0;
     let least = HORIZON;
     for (let index = gap.index; index < end && spare - (end - index) <= TIGHT; index++) {
       const { revision, fillers } = this.gaps[index] as Gap;
       for (const opening of this.narrowed.openings[index]?.values() ?? []) {
-        const { course, due, before } = opening;
-        let allowance = allowed.get(course);
+        const { timeline, due, before } = opening;
+        let allowance = allowed.get(timeline);
         if (allowance?.due !== due) {
-          const last = this.known.facts.lastChange(course.key, revision - 1)?.revision ?? 0;
+          const last = this.known.facts.lastChange(timeline.key, revision - 1)?.revision ?? 0;
           const now = allowance === undefined && last < gap.revision ? this.before(opening) : undefined;
-          if (now && before.size > 1) consulted.add(course);
+          if (now && before.size > 1) consulted.add(timeline);
           allowance = { due, left: now?.most ?? Math.max(...[...before.values()].map(({ most }) => most)) };
-          allowed.set(course, allowance);
+          allowed.set(timeline, allowance);
         }
         if (allowance.left-- > 0) spare++;
       }
@@ -157,14 +157,14 @@ export class Lookahead {
     return least;
   }
 
-  private before({ course, before }: Opening): Cost | undefined {
-    return before.get(course.stateOf(this.store.keys.get(course.key) ?? undefined));
+  private before({ timeline, before }: Opening): Cost | undefined {
+    return before.get(timeline.stateOf(this.store.keys.get(timeline.key) ?? undefined));
   }
 
   private after(opening: Opening, write: HiddenWrite | undefined): Cost | undefined {
-    const { course, after } = opening;
-    const held = this.store.keys.get(course.key) ?? undefined;
+    const { timeline, after } = opening;
+    const held = this.store.keys.get(timeline.key) ?? undefined;
     const done = write?.optional && held?.lease !== write.lease ? undefined : write;
-    return after.get(course.next(course.stateOf(held), done, opening) ?? -1);
+    return after.get(timeline.next(timeline.stateOf(held), done, opening) ?? -1);
   }
 }

@@ -1,19 +1,19 @@
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Filler, type Gap, type HiddenWrite, type Known, type Pool, unfilled } from './gaps.js';
-import { KeyCourse, type Opening } from './key-course.js';
+import { KeyTimeline, type Opening } from './key-timeline.js';
 
 /** Maximum number of narrowing rounds. Then the search takes over, even if another round would remove more fillers. */
 const ROUNDS = 6;
 
 /** The keys that may change in the gaps. */
 export interface Narrowed {
-  readonly courses: ReadonlyMap<string, KeyCourse>;
+  readonly timelines: ReadonlyMap<string, KeyTimeline>;
   /** For each gap, the openings of the keys that it may change. */
   readonly openings: readonly ReadonlyMap<string, Opening>[];
 }
 
 /**
- * Removes fillers that contradict the {@link KeyCourse} of one of their keys, or that another gap needs.
+ * Removes fillers that contradict the {@link KeyTimeline} of one of their keys, or that another gap needs.
  *
  * @throws Contradiction if a gap has no filler left, or the facts about a key cannot all hold
  */
@@ -49,27 +49,27 @@ function reserveSoleFillers(gaps: readonly Gap[], known: Known): void {
 }
 
 function followKeys(gaps: readonly Gap[], known: Known): Narrowed {
-  const courses = new Map<string, KeyCourse>();
+  const timelines = new Map<string, KeyTimeline>();
   const openings = gaps.map((gap) => {
     known.pulse();
     const byKey = new Map<string, Opening>();
     const writers = new Map<Opening, number>();
     for (const { writes } of gap.fillers) {
       for (const write of writes) {
-        const course = getOrAdd(courses, write.key, () => new KeyCourse(write.key, known));
-        const opening = getOrAdd(byKey, write.key, () => course.open(gap));
+        const timeline = getOrAdd(timelines, write.key, () => new KeyTimeline(write.key, known));
+        const opening = getOrAdd(byKey, write.key, () => timeline.open(gap));
         if (!opening.writes.some((other) => other && isAlike(other, write))) opening.writes.push(write);
         if (!write.optional) writers.set(opening, (writers.get(opening) ?? 0) + 1);
       }
     }
     for (const opening of byKey.values()) {
-      opening.course.expect(opening.writes);
+      opening.timeline.expect(opening.writes);
       if (writers.get(opening) !== gap.fillers.length) opening.writes.push(undefined);
     }
     return byKey;
   });
-  for (const key of known.facts.keys.keys()) (courses.get(key) ?? new KeyCourse(key, known)).follow(false);
-  return { courses, openings };
+  for (const key of known.facts.keys.keys()) (timelines.get(key) ?? new KeyTimeline(key, known)).follow(false);
+  return { timelines, openings };
 }
 
 function isAlike(left: HiddenWrite, right: HiddenWrite): boolean {
@@ -82,14 +82,14 @@ function isAlike(left: HiddenWrite, right: HiddenWrite): boolean {
 function possibleFillers(gap: Gap, openings: ReadonlyMap<string, Opening>): Filler[] {
   const allows = (opening: Opening, write: HiddenWrite | undefined) => {
     for (const state of opening.before.keys()) {
-      if (opening.after.has(opening.course.next(state, write, opening) ?? -1)) return true;
+      if (opening.after.has(opening.timeline.next(state, write, opening) ?? -1)) return true;
     }
     return false;
   };
   const needed = [...openings.values()].filter((opening) => !allows(opening, undefined));
   return gap.fillers.filter(({ writes }) => {
     const isAllowed = (write: HiddenWrite) => allows(openings.get(write.key) as Opening, write);
-    if (!needed.every(({ course }) => writes.some(({ key }) => key === course.key))) return false;
+    if (!needed.every(({ timeline }) => writes.some(({ key }) => key === timeline.key))) return false;
     // A revoke must delete at least one key, but it need not be able to delete all of them.
     if (writes[0]?.optional) return writes.some((write) => isAllowed({ ...write, exists: true }));
     return writes.every(isAllowed);

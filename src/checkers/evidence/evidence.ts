@@ -24,7 +24,7 @@ export const SECOND_START = 'second start';
 /** Speaks for a load whose operations are too few and too long to be counted, such as test commands. */
 export interface LoadEvidence {
   observe(event: RunEvent): void;
-  doubts(hasNemeses: boolean): string[];
+  unknownReasons(hasNemeses: boolean): string[];
   /** What was done, without a full stop. */
   describe(): string;
   readonly warnings: readonly string[];
@@ -36,8 +36,8 @@ export interface EvidenceOptions {
   /** Replaces the demands on the numbers of operations. */
   readonly load?: LoadEvidence;
   /**
-   * The run's nemeses, with the kinds of faults that each may inject. `isStep` marks a step of a fault sequence: each
-   * step must inject a fault.
+   * The run's nemeses, with the kinds of faults that each may inject. `isStep` marks a step of a scripted scenario:
+   * each step must inject a fault.
    */
   readonly nemeses: readonly {
     readonly name: string;
@@ -165,7 +165,7 @@ class EvidenceChecker implements Checker {
   }
 
   conclude(): CheckResult {
-    const doubts = this.doubts();
+    const reasons = this.unknownReasons();
     const { leaders, ok, okDuringFaults, okAfterOutages } = this.counts;
     const { load, nemeses } = this.options;
     const underFaults = [
@@ -178,9 +178,9 @@ class EvidenceChecker implements Checker {
       ...(leaders.changes > 0 ? [count(leaders.changes, this.words.change)] : []),
       ...(load ? [load.describe()] : []),
     ].join(', ');
-    const found = doubts.length > 0 ? `Inconclusive: ${doubts.join('; ')}.` : `Evidence: ${enough}.`;
+    const found = reasons.length > 0 ? `Inconclusive: ${reasons.join('; ')}.` : `Evidence: ${enough}.`;
     const untested = [
-      ...(load?.warnings ?? (doubts.length > 0 ? [] : this.hardlyServed())),
+      ...(load?.warnings ?? (reasons.length > 0 ? [] : this.hardlyServed())),
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
@@ -195,9 +195,9 @@ class EvidenceChecker implements Checker {
     ];
     return {
       checker: this.name,
-      verdict: doubts.length > 0 ? 'unknown' : 'valid',
-      ...(doubts.length > 0 && { reason: this.reason() }),
-      ...(doubts.length === 0 && untested.length > 0 && { caveat: 'warning' }),
+      verdict: reasons.length > 0 ? 'unknown' : 'valid',
+      ...(reasons.length > 0 && { reason: this.reason() }),
+      ...(reasons.length === 0 && untested.length > 0 && { caveat: 'warning' }),
       summary: [found, ...untested].join(' '),
       anomalies: [],
       facts: this.facts(),
@@ -279,7 +279,7 @@ class EvidenceChecker implements Checker {
     return this.confirmedFaults() > 0 ? [...new Set(names)] : [];
   }
 
-  private doubts(): string[] {
+  private unknownReasons(): string[] {
     const { expectLeaderChange, ratePerSecond = 0, load, waitedUs } = this.options;
     const declined = this.declined();
     const nemeses = this.options.nemeses.filter(({ name }) => !declined.includes(name));
@@ -287,35 +287,35 @@ class EvidenceChecker implements Checker {
     const minOk = Math.max(this.options.minOk ?? 10, Math.floor(LEAST_SHARE * wanted));
     const { ok, okDuringFaults, okAfterOutages, leaders } = this.counts;
     const { words } = this;
-    const doubts = load?.doubts(nemeses.length > 0) ?? [];
+    const reasons = load?.unknownReasons(nemeses.length > 0) ?? [];
     if (!load && ok < minOk) {
       // Ten clients of a chain with one block a second can never reach a share of the usual rate.
       const wereBusy = ok >= LEAST_DURING_FAULTS && (this.options.dropped?.() ?? 0) > wanted / 2;
       const why = `: the clients could not keep up with ${grouped(ratePerSecond)} operations a second. If the system is that slow, pass --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
-      doubts.push(
+      reasons.push(
         `${count(ok, 'operation')} succeeded in the whole run, but at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
       );
     }
     const due = nemeses.filter(({ isOptional }) => !isOptional || this.confirmedBy.size === 0);
     const idle = due.filter(({ name }) => !this.confirmedBy.has(name)).map(({ name }) => name);
-    if (idle.length > 0) doubts.push(`${[...new Set(idle)].join(', ')} never injected a fault`);
+    if (idle.length > 0) reasons.push(`${[...new Set(idle)].join(', ')} never injected a fault`);
     for (const [name, injected] of this.injectedBy) {
       const steps = nemeses.filter((nemesis) => nemesis.isStep && nemesis.name === name).length;
-      if (injected < steps) doubts.push(`${name} ran only ${injected} of its ${steps} steps`);
+      if (injected < steps) reasons.push(`${name} ran only ${injected} of its ${steps} steps`);
     }
     const ineffective = (this.mayMiss() ? due : nemeses)
       .filter(({ name }) => this.confirmedBy.get(name) === 0 && !this.treasons.idle().has(name))
       .map(({ name }) => name);
     if (ineffective.length > 0)
-      doubts.push(`no fault injected by ${ineffective.join(', ')} was confirmed to take effect`);
+      reasons.push(`no fault injected by ${ineffective.join(', ')} was confirmed to take effect`);
     const idleTraitors = this.idleTraitors();
-    if (idleTraitors !== undefined) doubts.push(`there is no evidence about traitors: ${idleTraitors}`);
+    if (idleTraitors !== undefined) reasons.push(`there is no evidence about traitors: ${idleTraitors}`);
     const [first] = this.mayMiss() ? [] : this.unconfirmed;
     if (first) {
       const others =
         this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more confirmation')} failed)` : '';
       const what = first.phase === 'inject' ? 'took effect' : 'was healed';
-      doubts.push(
+      reasons.push(
         `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${plainWords(first.probe.detail)}${others}`,
       );
     }
@@ -325,22 +325,22 @@ class EvidenceChecker implements Checker {
       this.confirmedFaults() > 0 &&
       okDuringFaults + okAfterOutages < LEAST_DURING_FAULTS
     ) {
-      doubts.push(
+      reasons.push(
         `${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was active${okAfterOutages > 0 ? ' or after an outage' : ''}, but at least ${LEAST_DURING_FAULTS} are needed`,
       );
     }
-    // Doubt the run if an expected leader change is missing. Skip this if no fault was injected: that is already
+    // The run is unknown if an expected leader change is missing. Skip this if no fault was injected: that is already
     // reported above.
     const hadNoFault = nemeses.length > 0 && idle.length === nemeses.length;
     if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
       const again = leaders.hasTerms ? '' : ', which does not show when the same node is elected again';
-      doubts.push(
+      reasons.push(
         leaders.known
           ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (according to the nodes' status${again})`
           : `no node ever reported a ${words.leader}`,
       );
     }
-    return doubts;
+    return reasons;
   }
 
   /**

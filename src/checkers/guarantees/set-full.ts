@@ -53,11 +53,11 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
   const finalReads = !everyFinalRead ? [] : marked.length > 0 ? marked : reads.slice(-1);
   const loss = finalReads.length > 0 ? lossInFinalReads(known, finalReads) : lossInLastRead(known, reads.at(-1));
   if (loss) {
-    const { read, lost, sighting } = loss;
+    const { read, lost, earlierRead } = loss;
     const worst = lost[0] as Element;
     const others = lost.length > 1 ? ` and ${count(lost.length - 1, 'more element')}` : '';
     const title = `${set} lost ${showShort(worst.value)}${others}: the ${everyFinalRead && read.final ? 'final' : 'last'} read, by process ${read.process}, does not return it`;
-    const shown = [worst.add, ...(sighting ? [sighting] : []), read];
+    const shown = [worst.add, ...(earlierRead ? [earlierRead] : []), read];
     anomalies.push(anomaly('lost-element', title, shown));
   }
   if (anomalies[0]) return { verdict: 'invalid', summary: `${anomalies[0].title}.`, anomalies };
@@ -73,17 +73,17 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
   };
 };
 
-/** A read that lacks the elements `lost`. `sighting` is an earlier read that returned the first lost element. */
+/** A read that lacks the elements `lost`. `earlierRead` is an earlier read that returned the first lost element. */
 interface Loss {
   readonly read: Operation;
   readonly lost: readonly Element[];
-  readonly sighting: Operation | undefined;
+  readonly earlierRead: Operation | undefined;
 }
 
 /** Finds the elements that the last read lost: those that were last seen or acknowledged before that read began. */
 function lossInLastRead(known: readonly Element[], read: Operation | undefined): Loss | undefined {
   const lost = read ? known.filter(({ add, seen }) => returnOf(seen ?? add) < read.call) : [];
-  return read && lost[0] && { read, lost, sighting: lost[0].seen };
+  return read && lost[0] && { read, lost, earlierRead: lost[0].seen };
 }
 
 /** Finds the elements that a final read lacks, although they were acknowledged or read before the final reads began. */
@@ -94,7 +94,7 @@ function lossInFinalReads(known: readonly Element[], reads: readonly Operation[]
   for (const read of reads) {
     const returned = new Set(elementsIn(read.answer, read.f, read.call, 'set').map((value) => canonicalJson(value)));
     const lost = due.filter(({ value }) => !returned.has(canonicalJson(value)));
-    if (lost[0]) return { read, lost, sighting: isEarlier(lost[0].firstSeen) ? lost[0].firstSeen : undefined };
+    if (lost[0]) return { read, lost, earlierRead: isEarlier(lost[0].firstSeen) ? lost[0].firstSeen : undefined };
   }
   return undefined;
 }

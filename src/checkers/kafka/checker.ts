@@ -66,8 +66,8 @@ function judge(observations: Observations): CheckResult {
     const summary = `Nothing was ${sends.tried === 0 ? 'sent' : 'polled'}, so there is little to check.`;
     return { ...result, verdict: 'unknown', reason: 'thin-evidence', summary };
   }
-  const doubt = doubtAbout(observations, polled, unpolled);
-  if (doubt !== undefined) return { ...result, verdict: 'unknown', summary: doubt };
+  const unknownReason = unknownReasonOf(observations, polled, unpolled);
+  if (unknownReason !== undefined) return { ...result, verdict: 'unknown', summary: unknownReason };
   const warnings = warningsAbout(observations, unpolled);
   const holds = `Polls returned ${count(polled, 'message')} of ${count(logs.size, 'key')}: none lost, skipped, repeated or out of order.`;
   const summary = [holds, ...warnings].join(' ');
@@ -76,7 +76,7 @@ function judge(observations: Observations): CheckResult {
 
 const neverSucceeded = ({ tried, succeeded }: Tally) => tried >= ENOUGH_TRIES && succeeded === 0;
 
-function doubtAbout(observations: Observations, polled: number, unpolled: number): string | undefined {
+function unknownReasonOf(observations: Observations, polled: number, unpolled: number): string | undefined {
   const { oddAnswers, sends, assigns, commits, isInFinalPolls, unrecordedPolls } = observations;
   const [odd] = oddAnswers;
   if (odd !== undefined) {

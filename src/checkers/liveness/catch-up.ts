@@ -77,7 +77,7 @@ export class CatchUp implements ProgressRule {
     this.underLoad?.observe(event);
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'fault') this.observeFault(event);
-    else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
+    else if (event.kind === 'crash') this.excuse ??= this.health.whyUnhealthy;
     else if (event.kind === 'phase' && event.phase === 'final') this.setGoal(event.timeUs);
   }
 
@@ -153,7 +153,7 @@ export class CatchUp implements ProgressRule {
     const { fault } = event;
     if (fault.kind === 'byzantine') this.observeTraitors(fault.nodes);
     else if (fault.kind === 'remove-member' && leavesOutsiders(event)) this.judgeRefusal(fault.nodes, event);
-    this.excuse ??= this.health.doubt;
+    this.excuse ??= this.health.whyUnhealthy;
   }
 
   private observeTraitors(nodes: readonly NodeId[]): void {

@@ -56,10 +56,10 @@ export class Health {
   /** No limit runs while a connection that it needs is waiting. */
   readonly tcp = new TcpWaits();
   /** The state just before the latest fault event. */
-  before: { readonly changedUs: Micros; readonly wasCalm: boolean; readonly doubt: string | undefined } = {
+  before: { readonly changedUs: Micros; readonly wasCalm: boolean; readonly whyUnhealthy: string | undefined } = {
     changedUs: 0,
     wasCalm: true,
-    doubt: undefined,
+    whyUnhealthy: undefined,
   };
 
   /** @param promise what the system tolerates. Default: only crashes. */
@@ -98,7 +98,7 @@ export class Health {
   }
 
   /** Why the cluster may be unhealthy although no fault is in force: "n2 crashed". */
-  get doubt(): string | undefined {
+  get whyUnhealthy(): string | undefined {
     const [node] = this.crashed;
     return node === undefined ? this.unconfirmed : `${node} crashed`;
   }
@@ -145,7 +145,7 @@ export class Health {
 
   private observeFault(event: FaultEvent): void {
     const { id, phase, fault, probe, timeUs, beganUs = 0 } = event;
-    this.before = { changedUs: this.changedUs, wasCalm: this.inForce().length === 0, doubt: this.doubt };
+    this.before = { changedUs: this.changedUs, wasCalm: this.inForce().length === 0, whyUnhealthy: this.whyUnhealthy };
     this.changedUs = timeUs;
     this.kinds.add(fault.kind);
     this.timeline.observe(event);

@@ -189,7 +189,7 @@ export class Liveness {
 
   /** Whether even a correct cluster may not serve now: a node has crashed, or a fault's effect may outlast it. */
   get isExcused(): boolean {
-    return (this.health.doubt ?? this.availability.excuse) !== undefined;
+    return (this.health.whyUnhealthy ?? this.availability.excuse) !== undefined;
   }
 
   /** Whether the faults in force leave a quorum that should serve, so that `steady-service` would judge an outage. */
@@ -304,7 +304,7 @@ export class Liveness {
         wasSlow: this.wasSlow(),
         knowsOperations: !options.hasUsersWorkload,
         hasRecovered: availability.conclude().verdict === 'valid' && availability.excuse === undefined,
-        excuse: health.doubt ?? (lasting && `${lasting.fault.kind} was never healed`) ?? availability.excuse,
+        excuse: health.whyUnhealthy ?? (lasting && `${lasting.fault.kind} was never healed`) ?? availability.excuse,
         catchUp: rule && (rule === this.catchUp || rule.applies) ? { rule, waited: rule === this.catchUp } : undefined,
       },
       startUs,

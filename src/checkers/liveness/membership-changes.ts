@@ -94,7 +94,7 @@ export class MembershipChanges implements ProgressRule {
   observe(event: RunEvent): void {
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'fault') this.observeFault(event);
-    else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
+    else if (event.kind === 'crash') this.excuse ??= this.health.whyUnhealthy;
     else if (event.kind === 'note' && event.traitors) this.excuse ??= 'a traitor may have held up a membership change';
   }
 
@@ -144,7 +144,7 @@ export class MembershipChanges implements ProgressRule {
     // exist because a fault's event is recorded only after its probe.
     this.stuck = this.stuck.filter(({ overUs }) => overUs <= beganUs);
     if (fault.kind === 'remove-member') this.judge(fault.nodes, event);
-    this.excuse ??= this.health.doubt;
+    this.excuse ??= this.health.whyUnhealthy;
     this.beginAnew(timeUs);
   }
 

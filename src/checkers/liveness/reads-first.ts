@@ -75,7 +75,7 @@ export class ReadsFirst {
   /** The leader, if the nodes are settled and no fault is in force. */
   get leader(): NodeId | undefined {
     const { health, statuses, options } = this;
-    if (!health.isCalm || health.doubt !== undefined || health.traitors.size > 0) return undefined;
+    if (!health.isCalm || health.whyUnhealthy !== undefined || health.traitors.size > 0) return undefined;
     const [leader, rival] = options.nodes.filter((node) => leads(node, statuses.get(node) ?? { up: false }));
     if (leader === undefined || rival !== undefined) return undefined;
     const follows = (node: NodeId): boolean => {

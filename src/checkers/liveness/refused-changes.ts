@@ -26,7 +26,7 @@ export class RefusedChanges {
   /** The statuses of nodes that were down, knew no leader, or waited for TCP. */
   private readonly troubles: { readonly node: NodeId; readonly timeUs: Micros }[] = [];
   /** From this time on, a node may be unhealthy without a fault. */
-  private doubtedUs: Micros = Number.POSITIVE_INFINITY;
+  private unhealthyUs: Micros = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly health: Health,
@@ -34,8 +34,8 @@ export class RefusedChanges {
   ) {}
 
   observe(event: RunEvent): void {
-    const { doubt, traitors, forgetful, tcp } = this.health;
-    if (doubt || traitors.size + forgetful.size > 0) this.doubtedUs = Math.min(this.doubtedUs, event.timeUs);
+    const { whyUnhealthy, traitors, forgetful, tcp } = this.health;
+    if (whyUnhealthy || traitors.size + forgetful.size > 0) this.unhealthyUs = Math.min(this.unhealthyUs, event.timeUs);
     if (event.kind !== 'status') return;
     const { node, status, timeUs } = event;
     const isLed = status.up && (status.role === 'leader' || status.leader !== undefined);
@@ -78,7 +78,7 @@ export class RefusedChanges {
       .sort((left, right) => left - right);
     return [fromUs, ...inner]
       .map((timeUs, index) => ({ fromUs: timeUs + 1, toUs: (inner[index] ?? toUs) - 1 }))
-      .filter((part) => part.toUs - part.fromUs >= usFromMs(LONGEST_REFUSAL_MS) && part.toUs < this.doubtedUs);
+      .filter((part) => part.toUs - part.fromUs >= usFromMs(LONGEST_REFUSAL_MS) && part.toUs < this.unhealthyUs);
   }
 
   private judge(change: FaultSpan, { leader, fromUs, toUs, detail }: Refusals): Anomaly[] {

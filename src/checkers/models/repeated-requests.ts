@@ -94,7 +94,7 @@ export class RepeatedRequests {
    */
   conclude(): { readonly check?: CheckResult; readonly notes: readonly string[] } {
     const notes: string[] = [];
-    const doubts: string[] = [];
+    const mismatches: string[] = [];
     let differingAnswers = 0;
     for (const [f, { repeating, differing, distinct, first }] of this.byFunction) {
       if (first === undefined) continue;
@@ -106,15 +106,15 @@ export class RepeatedRequests {
         differing <= Math.max(repeating, WRITES.includes(f) && typeof ok.value !== 'string' ? 1 : 0)
       ) {
         differingAnswers += differing;
-        doubts.push(example);
+        mismatches.push(example);
       } else {
         notes.push(
           `ignored the value in ${count(differing, 'answer')} to "${f}", which differs from the request: ${showShort(ok.value ?? null)} instead of ${showShort(invoke.value ?? null)} at ${showTime(invoke.timeUs)}`,
         );
       }
     }
-    if (doubts.length === 0) return { notes };
-    const summary = `${count(differingAnswers, 'update')} got an answer whose value differs from the request: ${doubts[0]}. The history does not say which value was written. The consistency check assumes that the requested value was written.`;
+    if (mismatches.length === 0) return { notes };
+    const summary = `${count(differingAnswers, 'update')} got an answer whose value differs from the request: ${mismatches[0]}. The history does not say which value was written. The consistency check assumes that the requested value was written.`;
     const facts = { differingAnswers };
     return { check: { checker: 'answers', verdict: 'unknown', summary, anomalies: [], facts }, notes };
   }

@@ -71,8 +71,8 @@ export class CommandCounter implements LoadEvidence {
     for (const { count } of this.running.values()) count.faults = [...new Set([...count.faults, ...kinds])].sort();
   }
 
-  doubts(hasNemeses: boolean): string[] {
-    if (this.own) return this.own.doubts();
+  unknownReasons(hasNemeses: boolean): string[] {
+    if (this.own) return this.own.unknownReasons();
     const all = [...this.all];
     // `eventually_` kills the drivers, and then speaks for them.
     if (!all.some(([name, { succeeded }]) => succeeded > 0 && (meetsFaults(name) || isClosing(name))))

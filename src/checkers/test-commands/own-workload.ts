@@ -36,7 +36,7 @@ export class OwnWorkload {
       this.sawSign();
   }
 
-  doubts(): string[] {
+  unknownReasons(): string[] {
     if (!this.seesAnswers || this.isSeen) return [];
     return [
       `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered an auxiliary ` +

@@ -84,10 +84,10 @@ export function analyse(
     return { entangled, complete, edges: builder.edges };
   }) ?? { entangled: 0, complete: false, edges: 0 };
   const { anomalies, excluded } = findings;
-  const doubt = doubts(log, complete, deadline);
+  const unknownReason = unknownReasonOf(log, complete, deadline);
   return {
-    verdict: excluded.has(isolation) ? 'invalid' : doubt === undefined ? 'valid' : 'unknown',
-    ...(doubt !== undefined && !excluded.has(isolation) && { because: doubt }),
+    verdict: excluded.has(isolation) ? 'invalid' : unknownReason === undefined ? 'valid' : 'unknown',
+    ...(unknownReason !== undefined && !excluded.has(isolation) && { because: unknownReason }),
     isolation,
     anomalies,
     found: findings.found,
@@ -173,7 +173,7 @@ export function deadlineOf({ timeoutMs = Number.POSITIVE_INFINITY, now }: Analys
   return new Deadline(timeoutMs, now);
 }
 
-function doubts(log: TransactionLog, complete: boolean, { reason }: Deadline): string | undefined {
+function unknownReasonOf(log: TransactionLog, complete: boolean, { reason }: Deadline): string | undefined {
   if (!complete) return `${reason} ran out before the search for cycles was complete`;
   if (log.committed === 0) return 'no transaction committed';
   if (log.reads === 0) return 'no committed transaction read anything';

@@ -163,7 +163,7 @@ async function replayOnce(
     const { times = isElsewhere || loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
     const tries = again.verdict === 'invalid' || !(options.schedule || isElsewhere) ? 0 : times - 1;
     const { examineLostFailure } = await import('../lost-failure.js');
-    shown = await examineLostFailure({ loaded, failure, first, course: watch.course, tries }, store, session);
+    shown = await examineLostFailure({ loaded, failure, first, runEvents: watch.runEvents, tries }, store, session);
   } else if (isLost && first) {
     const advice = `This schedule did not lead to ${failure.rule}. Different timing may still trigger the bug. To confirm a fix, use \`assay prove-fix\`.`;
     concludeReplay([first], loaded, session, () => options.schedule && session.print(advice));

@@ -10,10 +10,10 @@ type Check = RunRecord['checks'][number];
  */
 export function excuseThinEvidence(record: RunRecord): RunRecord {
   const { ok, fail, info } = record.counts;
-  const doubts = record.checks.filter(({ verdict }) => verdict !== 'valid');
-  const isOnlyThin = doubts.length > 0 && doubts.every(({ reason }) => reason === 'thin-evidence');
+  const reasons = record.checks.filter(({ verdict }) => verdict !== 'valid');
+  const isOnlyThin = reasons.length > 0 && reasons.every(({ reason }) => reason === 'thin-evidence');
   if (!isOnlyThin || record.error || (ok === 0 && fail + info > 0)) return record;
-  const checks = record.checks.map((check) => (doubts.includes(check) ? asWarning(check) : check));
+  const checks = record.checks.map((check) => (reasons.includes(check) ? asWarning(check) : check));
   const excused = { ...record, verdict: 'valid', checks } as const;
   return { ...excused, narrative: narrate(excused, record.durationUs) };
 }

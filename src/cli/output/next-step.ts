@@ -5,7 +5,7 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { REPLAY_INCONCLUSIVE } from '../../results/verdict/judge.js';
 import { decisiveVerdict } from '../../results/verdict/known.js';
-import { byCause } from '../../results/verdict/sightings.js';
+import { byCause } from '../../results/verdict/occurrences.js';
 import { tallyOf } from '../../results/verdict/tally.js';
 import { systemWords } from '../../run/record/replay-command.js';
 import { debugCommand, pathWord, runWord, shrinkCommand } from './run-word.js';
@@ -27,8 +27,8 @@ export function nextStepLines(record: CampaignRecord, results: string, resume: s
 function nextStep(record: CampaignRecord, results: string, resume: string | undefined): Step {
   const verdict = decisiveVerdict(record);
   if (verdict === 'invalid') return afterViolation(record, results);
-  const doubt = verdict === 'unknown' ? afterUnknown(record, results) : undefined;
-  if (doubt) return doubt;
+  const advice = verdict === 'unknown' ? afterUnknown(record, results) : undefined;
+  if (advice) return advice;
   if (!record.finished) return ['Continue the hunt.', resume];
   if (record.shard)
     return ['Merge the results folders of all shards.', `npx --no assay merge ${pathWord(results)} OTHER_FOLDERS`];

@@ -38,8 +38,8 @@ import {
 } from '../../results/verdict/known.js';
 import { warningOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
+import { byCause, type CountedFailure } from '../../results/verdict/occurrences.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
-import { byCause, type CountedFailure } from '../../results/verdict/sightings.js';
 import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
 import {
   describeAlsoFound,
@@ -153,7 +153,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     (verbose || isEvidenceNews(record)) && evidence?.summary,
     !(isHunt && verdict === 'unknown') && evidence?.wayOut,
     ...found,
-    ...doubtLines(record, place),
+    ...unknownReasonLines(record, place),
     changes && `\n${changes}`,
     (record.verdict !== 'valid' || (bugs !== undefined && found.some(Boolean))) && '',
     existsSync(offer) && unnamedLine(record, found),
@@ -371,7 +371,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
  * Lines for the inconclusive runs that are not listed elsewhere. Runs with too little evidence or a failed probe are
  * shown only if the verdict of a search is unknown.
  */
-function doubtLines(record: CampaignRecord, place: Place): Line[] {
+function unknownReasonLines(record: CampaignRecord, place: Place): Line[] {
   const showsAll = record.search !== undefined && decisiveVerdict(record) === 'unknown';
   return tallyOf(record).flatMap((row) => {
     const { reason, first, runIds = [] } = row;

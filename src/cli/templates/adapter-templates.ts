@@ -10,7 +10,7 @@ import {
   portsBetween,
   statedClientPortOf,
 } from '../../run/compose/ports.js';
-import type { Machine } from '../../run/compose/ties.js';
+import type { Machine } from '../../run/compose/start-and-volumes.js';
 import { BYZANTINE_IMPORTS, byzantineFields, LEAST_NODES } from './byzantine-templates.js';
 import { type KnownServer, knownServer, portIn } from './known-servers.js';
 import { Code, literal, quoted, TODO, urlFrom } from './literals.js';
@@ -67,10 +67,14 @@ export function composedSource(
   const dataFolder = fields.find((each) => each.dataFolder)?.dataFolder;
   const byNode = <Value>(valueFor: (member: Machine, place: number) => Value) =>
     Object.fromEntries(members.map((member, place) => [member.id, valueFor(member, place)]));
-  const perNode = byNode(({ hostNames, ties }, place) => {
+  const perNode = byNode(({ hostNames, startAndVolumes }, place) => {
     const differs = ([key, value]: [string, unknown]) =>
       literal(value, '') !== literal(Object({ ...common, dataFolder })[key], '');
-    return { hostNames, ...Object.fromEntries(Object.entries(fields[place] ?? {}).filter(differs)), ...ties };
+    return {
+      hostNames,
+      ...Object.fromEntries(Object.entries(fields[place] ?? {}).filter(differs)),
+      ...startAndVolumes,
+    };
   });
   const clientPorts = fields.map(({ clientPort }) => clientPort);
   const peerPorts = peerPortsOf(members, clientPorts, known?.peerPorts);
@@ -164,8 +168,11 @@ function imageOf(member: Member, folder: string) {
 function companionsOf(companions: readonly Machine[], folder: string) {
   return Object.fromEntries(
     companions.map((machine) => {
-      const { id, hostNames, ties } = machine;
-      return [id, { image: imageOf(machine, folder), command: commandOf(machine, folder), hostNames, ...ties }];
+      const { id, hostNames, startAndVolumes } = machine;
+      return [
+        id,
+        { image: imageOf(machine, folder), command: commandOf(machine, folder), hostNames, ...startAndVolumes },
+      ];
     }),
   );
 }

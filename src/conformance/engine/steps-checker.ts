@@ -2,7 +2,7 @@ import type { Addressed } from '../../../spec/specification.js';
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { Reached } from '../../core/contracts/coverage.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import { doubtForeignEvents, doubtMissingStarts, verdictOnTrace } from '../verdict.js';
+import { foreignEventsReason, missingStartsReason, verdictOnTrace } from '../verdict.js';
 import { Violations } from '../violations.js';
 import { Engine } from './engine.js';
 import type { EngineOptions } from './engine-options.js';
@@ -24,10 +24,10 @@ export interface StepsOptions<Node, Message extends Addressed, Shared> extends E
    *
    * @param consumed describes what was checked: "120 events of 3 nodes"
    */
-  doubts?(
+  unknownReasons?(
     consumed: string,
     engine: Engine<Node, Message, Shared>,
-  ): { doubt?: string | false; tooLittle?: string | false };
+  ): { unknownReason?: string | false; tooLittle?: string | false };
 }
 
 /** Checks that each event of a trace is a step of a specification, and that its invariants hold. */
@@ -117,7 +117,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   const silent = mapping.starts
     ? ids.filter((_, node) => engine.nodes[node]?.starts === 0 && !engine.nodes[node].isTraitor)
     : [];
-  const { doubt = false, tooLittle = false } = options.doubts?.(consumed, engine) ?? {};
+  const { unknownReason = false, tooLittle = false } = options.unknownReasons?.(consumed, engine) ?? {};
   const names = engine.foreignNames.size === 0 ? '' : ` (${[...engine.foreignNames.values()].join(', ')})`;
   const steps =
     unread + uncompared === 0
@@ -133,11 +133,11 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     tooLittle,
     ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Violations of the invariants of ${title}`,
     remark: suspect ? ` That may be why the trace seems to break ${suspect.kind}: ${suspect.title}.` : '',
-    doubts: [
+    unknownReasons: [
       events === 0 && 'The trace is empty, so no step was checked.',
-      doubtForeignEvents(foreign, events, names),
-      doubtMissingStarts(silent, consumed),
-      doubt,
+      foreignEventsReason(foreign, events, names),
+      missingStartsReason(silent, consumed),
+      unknownReason,
       engine.schedule.steps === 0 &&
         `No event in the trace corresponds to a step of the specification. The trace has ${consumed}.`,
     ],

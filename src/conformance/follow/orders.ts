@@ -29,7 +29,7 @@ export type Followed<Candidate, Stop> =
       /** What blocked the next step of each file at that point. */
       readonly stops: readonly Stop[];
       /** Set if the search was inconclusive, so that some order may still fit. Says why. */
-      readonly doubt?: Stop | 'too-many-orders' | undefined;
+      readonly unknownReason?: Stop | 'too-many-orders' | undefined;
     };
 
 /** A node of the search: how many steps of each file have been taken, and the candidates that they led to. */
@@ -57,7 +57,12 @@ export function* follow<Step extends AnyStep, Candidate, Stop extends AnyStop>(
 ): Generator<[from: readonly Candidate[], step: Step], Followed<Candidate, Stop>, readonly Candidate[] | Stop> {
   const initial = yield [[], first];
   if ('kind' in initial) {
-    return { kind: 'stopped', taken: 0, stops: [initial], doubt: initial.kind === 'undecided' ? initial : undefined };
+    return {
+      kind: 'stopped',
+      taken: 0,
+      stops: [initial],
+      unknownReason: initial.kind === 'undecided' ? initial : undefined,
+    };
   }
   const maxDeadEnds = maxStates * DEAD_ENDS_PER_STATE;
   const total = files.reduce((sum, steps) => sum + steps.length, 0);
@@ -74,12 +79,12 @@ export function* follow<Step extends AnyStep, Candidate, Stop extends AnyStop>(
   );
   const open = [furthest];
   let deadEnds = 0;
-  let doubt: Stop | 'too-many-orders' | undefined;
+  let unknownReason: Stop | 'too-many-orders' | undefined;
   while (takenAt(furthest) < total) {
     const point = open.at(-1);
     if (point === undefined || deadEnds > maxDeadEnds) {
-      if (point !== undefined) doubt = 'too-many-orders';
-      return { kind: 'stopped', taken: takenAt(furthest), stops: furthest.stops, doubt };
+      if (point !== undefined) unknownReason = 'too-many-orders';
+      return { kind: 'stopped', taken: takenAt(furthest), stops: furthest.stops, unknownReason };
     }
     const file = point.untried.pop() as number;
     if (point.untried.length === 0) open.pop();
@@ -87,7 +92,7 @@ export function* follow<Step extends AnyStep, Candidate, Stop extends AnyStop>(
     const result = yield [point.candidates, files[file]?.[point.cursors[file] as number] as Step];
     if ('kind' in result) {
       point.stops.push(result);
-      if (result.kind === 'undecided') doubt ??= result;
+      if (result.kind === 'undecided') unknownReason ??= result;
     }
     if ('kind' in result || ((open.length > 0 || seen.size > 0) && !isNew(seen, cursors, result, identity))) {
       if (point.untried.length === 0) deadEnds++;

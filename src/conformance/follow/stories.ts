@@ -175,7 +175,7 @@ export class Stories {
    *
    * @param progress how far the trace was followed: "3 of 9 steps"
    */
-  doubt(stop: ToldStop, progress: string): string {
+  unknownReason(stop: ToldStop, progress: string): string {
     const step = stepInWords(stop.step);
     if (stop.kind === 'undecided' && stop.invariant !== undefined && stop.reason?.kind === 'failed') {
       const why = this.failure(stop.reason.failure, 'The condition');

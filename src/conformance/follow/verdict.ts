@@ -37,16 +37,16 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
   });
 
   if (ending.kind === 'stopped') {
-    const { doubt, stops, taken } = ending;
+    const { unknownReason, stops, taken } = ending;
     const progress = `${grouped(taken)} of ${count(steps, 'step')}`;
     const anomalies = stops.flatMap((stop) => (stop.kind === 'undecided' ? [] : [stories.anomaly(stop)]));
-    if (doubt === undefined) {
+    if (unknownReason === undefined) {
       const summary = isSearched(files)
         ? `No order of the files' events satisfies ${title}. The order that gets furthest ends after ${progress}, where no file's next event is allowed.`
         : `The trace diverges from ${title} after ${progress}.`;
       return result('invalid', summary, { anomalies });
     }
-    if (doubt !== 'too-many-orders') return result('unknown', stories.doubt(doubt, progress));
+    if (unknownReason !== 'too-many-orders') return result('unknown', stories.unknownReason(unknownReason, progress));
     const ends = anomalies.map(({ title, story }) => ` ${title}. ${story[0]}`).join('');
     const wayOut = 'Add "order" to the events, or raise --max-states.';
     return result(
@@ -60,8 +60,8 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
   const allowed = `${steps === 1 ? 'The one step is' : `All ${grouped(steps)} steps are`} allowed by ${title}${isSearched(files) ? ', in at least one order of the files' : ''}.`;
   const { possible } = ending;
   if (possible !== undefined) {
-    const doubt = `But ${possible.invariant} may be violated after ${stepInWords(possible.step)}: that depends on choices which the trace does not show. Record more of "state" or "picks" in the events.`;
-    return result('unknown', `${allowed} ${doubt}`);
+    const unknownReason = `But ${possible.invariant} may be violated after ${stepInWords(possible.step)}: that depends on choices which the trace does not show. Record more of "state" or "picks" in the events.`;
+    return result('unknown', `${allowed} ${unknownReason}`);
   }
   const held =
     invariants.length === 0

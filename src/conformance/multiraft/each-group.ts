@@ -77,9 +77,9 @@ function together(
     const summary = 'The trace has no steps from the Raft group "map", so no group was checked.';
     return { checker, verdict: 'unknown', summary, anomalies: [], facts };
   }
-  const [group, doubted] = results.find(([, { reason }]) => reason === 'harness') ?? ['map', map];
-  if (doubted.verdict === 'unknown') {
-    const { reason, summary } = doubted;
+  const [group, inconclusive] = results.find(([, { reason }]) => reason === 'harness') ?? ['map', map];
+  if (inconclusive.verdict === 'unknown') {
+    const { reason, summary } = inconclusive;
     return {
       checker,
       verdict: 'unknown',

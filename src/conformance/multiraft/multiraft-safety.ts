@@ -188,7 +188,7 @@ class MultiRaftSafety implements Checker {
       },
       violations,
       ifInvalid: 'A key may have belonged to two groups',
-      doubts: [served === 0 && 'The trace has no answer to a client, so no rule was checked.'],
+      unknownReasons: [served === 0 && 'The trace has no answer to a client, so no rule was checked.'],
       ifValid:
         splits.size + finished.size === 0
           ? 'Each key belonged to one group at a time. No range was split or moved.'

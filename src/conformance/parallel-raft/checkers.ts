@@ -48,8 +48,8 @@ export function parallelRaftCheckers(
       mapping,
       secondOpinion,
       coverage: (classes) => classes.filter(({ kind, name }) => kind === 'action' || TRIED.test(name)),
-      doubts: (consumed, { rules }) => ({
-        doubt:
+      unknownReasons: (consumed, { rules }) => ({
+        unknownReason:
           rules.named('ExecuteEntry').times === 0 &&
           `Few rules were checked, because no node executed an entry. The trace has ${consumed}.`,
       }),

@@ -139,8 +139,8 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
     watcher: watcherOf(duties, coverage),
     ...(secondOpinion && { secondOpinion: (budgetMs: number) => then(secondOpinion(budgetMs), comparable) }),
     coverage: (ofSpecification) => [...coverage.conclude(), ...ofSpecification],
-    doubts: (consumed, { receipts: { total: receipts } }) => ({
-      doubt:
+    unknownReasons: (consumed, { receipts: { total: receipts } }) => ({
+      unknownReason:
         (receipts === 0 || coverage.times.executed === 0) &&
         `Few rules were checked, because the honest replicas received no message or executed no batch. The trace has ${consumed}.`,
     }),

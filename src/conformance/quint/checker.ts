@@ -96,7 +96,10 @@ export function checkEvents(
         : {
             ...followed,
             stops: followed.stops.map((stop) => telling.stop(stop, first)),
-            doubt: typeof followed.doubt === 'object' ? telling.stop(followed.doubt, first) : followed.doubt,
+            unknownReason:
+              typeof followed.unknownReason === 'object'
+                ? telling.stop(followed.unknownReason, first)
+                : followed.unknownReason,
           },
   });
 }

@@ -143,7 +143,7 @@ export class Follower {
     const found = new Candidates();
     const reasons: Reason[] = [];
     const limit = this.evaluations + maxStates * CHOICES_PER_STATE;
-    let doubt: Reason | undefined;
+    let why: Reason | undefined;
     for (const candidate of from) {
       const before = candidate.state;
       for (const outcome of this.evaluator.outcomes(before, call, { ...guide, after }, maxStates * CHOICES_PER_STATE)) {
@@ -163,12 +163,12 @@ export class Follower {
         } else reason = { ...outcome, before };
         if (reason === undefined) continue;
         if (mustBeWhole && codeOf(reason) === NOT_SET) return undefined;
-        if (leavesDoubt(reason)) doubt ??= reason;
+        if (makesUnknown(reason)) why ??= reason;
         else keep(reasons, reason);
       }
     }
     if (found.all.length > maxStates) return { kind: 'undecided', step };
-    if (doubt !== undefined && !(isComplete && found.all.length > 0)) return { kind: 'undecided', step, reason: doubt };
+    if (why !== undefined && !(isComplete && found.all.length > 0)) return { kind: 'undecided', step, reason: why };
     return found.all.length > 0 ? found.all : { kind: 'refused', step, reasons, from: from.length };
   }
 
@@ -246,7 +246,7 @@ function codeOf(reason: Reason): string | undefined {
 }
 
 /** Whether the specification might allow the step, although the evaluator could not take it. */
-function leavesDoubt(reason: Reason): boolean {
+function makesUnknown(reason: Reason): boolean {
   if (reason.kind !== 'failed') return reason.kind === 'unassigned';
   const { failure } = reason;
   return failure.kind === 'large-set' || (failure.kind === 'error' && !UNDEFINED.includes(failure.error.code));

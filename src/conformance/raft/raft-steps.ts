@@ -55,8 +55,8 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
     },
     onStep: (rule, input, step, timeUs) => coverage.takes(rule, input, step, timeUs),
     coverage: (ofSpecification) => coverage.conclude(ofSpecification),
-    doubts: (consumed, { receipts: { total: receipts } }) => ({
-      doubt:
+    unknownReasons: (consumed, { receipts: { total: receipts } }) => ({
+      unknownReason:
         ((receipts === 0 && nodes.length > 1) || !coverage.hasEntries) &&
         `The trace (${consumed}) lacks either received messages or appended entries, so hardly any rule was checked.`,
       tooLittle: receipts === 0 && `A single node receives no message, so hardly any rule was checked (${consumed}).`,

@@ -89,8 +89,8 @@ export class WrittenEvents {
         outlasts: (sender, receiver, eventNumber) =>
           isInterleaved && (positionsOf(sender).at(-1) ?? 0) > (positionsOf(receiver)[eventNumber - 1] as number),
       },
-      doubts: (_, { receipts: { firstUnsent, unobserved }, skippedCuts, unread }) => ({
-        doubt:
+      unknownReasons: (_, { receipts: { firstUnsent, unobserved }, skippedCuts, unread }) => ({
+        unknownReason:
           unread > 0
             ? `The mapping could not read ${count(unread, 'message')}, so the trace was not checked completely.`
             : firstUnsent !== undefined

@@ -160,8 +160,9 @@ export class Checker {
     }
     const stops: ToldStop[] = [];
     for (const stop of followed.stops) stops.push(await this.told(stop));
-    const doubt = typeof followed.doubt === 'object' ? await this.told(followed.doubt) : followed.doubt;
-    return { ...followed, stops, doubt };
+    const why =
+      typeof followed.unknownReason === 'object' ? await this.told(followed.unknownReason) : followed.unknownReason;
+    return { ...followed, stops, unknownReason: why };
   }
 
   private async told(stop: Stop): Promise<ToldStop> {

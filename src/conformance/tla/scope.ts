@@ -3,7 +3,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import type { Model } from './model.js';
 import type { Scope } from './requests.js';
 import { drawOf } from './telling.js';
-import { doubted } from './warnings.js';
+import { withUnknownReasons } from './warnings.js';
 
 /**
  * The result of a search in which TLC found no error. TLC says that also if it has looked at nothing, or not at all that
@@ -27,7 +27,7 @@ export function resultOfSuccess(
     checked.length === 0
       ? `TLC explored ${states}${scope.checksDeadlock ? ', and found no deadlock' : ''}. No invariant was checked: name invariants with --invariant.`
       : `${enumerated(checked)} ${checked.length === 1 ? 'holds' : 'hold'} in ${states}.`;
-  const doubts = [
+  const reasons = [
     ...(scope.hasLiveness && scope.cutSteps > 0
       ? [
           `${constraintsOf(model)} cut off ${count(scope.cutSteps, 'step')}. So liveness was checked only for the fair behaviours that stay within the constraints, and possibly no fair behaviour does. Bound the model in its actions, or check only its invariants with --invariant.`,
@@ -39,8 +39,8 @@ export function resultOfSuccess(
     ),
     ...(scope.random ? [drawOf(scope.random, sources)] : []),
   ];
-  if (doubts.length > 0)
-    return doubted(result('valid', `TLC found no violation in ${count(distinct, 'state')}.`), doubts);
+  if (reasons.length > 0)
+    return withUnknownReasons(result('valid', `TLC found no violation in ${count(distinct, 'state')}.`), reasons);
   return result(
     'valid',
     scope.steps === 0 ? `${held} All of these states are initial states: no step is possible.` : held,

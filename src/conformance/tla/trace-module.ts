@@ -148,8 +148,8 @@ function endingOf(
   if (undecided) {
     const { event, invariant } = undecided;
     const reason = telling.undecided(undecided);
-    const doubt = { kind: 'undecided', step: stepAt(event), reason, invariant, isFirst: event === 0 } as const;
-    return { kind: 'stopped', taken: Math.max(event - 1, 0), stops: [], doubt };
+    const unknownReason = { kind: 'undecided', step: stepAt(event), reason, invariant, isFirst: event === 0 } as const;
+    return { kind: 'stopped', taken: Math.max(event - 1, 0), stops: [], unknownReason };
   }
   const { error } = output;
   // Modules demand with a temporal property or a postcondition that the whole trace is matched.

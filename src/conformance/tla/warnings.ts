@@ -17,14 +17,14 @@ export function withWarnings(
   model: Model,
   notes: string[],
 ): CheckResult {
-  const doubts = new Set<string>();
+  const reasons = new Set<string>();
   for (const warning of outputs.flatMap((output) => output.warnings)) {
     const text = warningInWords(warning, model);
-    const doubt = result.verdict === 'valid' ? doubtOf(warning, text) : undefined;
-    if (doubt !== undefined) doubts.add(doubt);
+    const unknownReason = result.verdict === 'valid' ? unknownReasonOf(warning, text) : undefined;
+    if (unknownReason !== undefined) reasons.add(unknownReason);
     else if (!notes.includes(text)) notes.push(text);
   }
-  return doubted(result, [...doubts]);
+  return withUnknownReasons(result, [...reasons]);
 }
 
 export function warningInWords({ text }: Message, model: Model): string {
@@ -32,14 +32,14 @@ export function warningInWords({ text }: Message, model: Model): string {
   return `TLC warns: ${inWords(text, model).replace(' filename since', ' have changed since').replace(/\.$/, '')}`;
 }
 
-/** A valid result becomes unknown if there are doubts, which are sentences. */
-export function doubted(result: CheckResult, doubts: readonly string[]): CheckResult {
-  if (doubts.length === 0) return result;
-  const summary = [...doubts, `Apart from that: ${result.summary}`].join(' ');
+/** A valid result becomes unknown if there is a reason for that. Each reason is a sentence. */
+export function withUnknownReasons(result: CheckResult, reasons: readonly string[]): CheckResult {
+  if (reasons.length === 0) return result;
+  const summary = [...reasons, `Apart from that: ${result.summary}`].join(' ');
   return { ...result, verdict: 'unknown', reason: 'undecided', summary };
 }
 
-function doubtOf(warning: Message, text: string): string | undefined {
+function unknownReasonOf(warning: Message, text: string): string | undefined {
   if (STALE.test(text)) return `${text}. ${TRANSLATE}`;
   return is(warning, 'livenessWithSymmetry') ? `${text}.` : undefined;
 }

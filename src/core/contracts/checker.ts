@@ -173,7 +173,7 @@ export function notJudged(checker: string, why: string, facts: CheckResult['fact
   return { checker, verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${why}.`, anomalies: [], facts };
 }
 
-/** A finding that is excused, doubted, or the consequence of another. */
+/** A finding that is excused, inconclusive, or the consequence of another. */
 export interface MarkedFinding extends Anomaly {
   readonly reason: MarkReason;
   /** What the program said, such as its panic. A campaign counts equal messages together. Default: `kind` and `place`. */

@@ -21,7 +21,7 @@ export interface PostStart {
 }
 
 /** What a node or a companion has to do with the other machines. */
-export interface Ties {
+export interface StartAndVolumes {
   /** The machines that must have started, be healthy or have ended with 0 before this one first starts. */
   readonly dependsOn?: Readonly<Record<MachineId, 'started' | 'healthy' | 'completed'>>;
   /** Those of `dependsOn` without which it starts all the same, with a warning. */
@@ -48,7 +48,7 @@ export interface Ties {
  * A machine that is no server: it runs a client, test commands or a job. It reaches the nodes by their host names. It is
  * never killed or cut off, unless a fault names it.
  */
-export interface Companion<Image, Command> extends Ties {
+export interface Companion<Image, Command> extends StartAndVolumes {
   /** A Linux executable or a script. The machine then has this machine's files, as a node with a `program` does. */
   readonly program?: string | URL;
   /** With a `program` too, the simulator takes the program and Docker the image. */

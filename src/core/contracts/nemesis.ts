@@ -25,7 +25,7 @@ export interface NemesisContext<Options> {
    */
   readonly cued?: NodeId;
   /**
-   * In a sequence of faults: the node that all steps of the sequence target. `cued` and `leader()` are this node too.
+   * In a scripted scenario: the node that all steps of the scenario target. `cued` and `leader()` are this node too.
    */
   readonly victim?: NodeId;
   /**

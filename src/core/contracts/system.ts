@@ -9,7 +9,7 @@ import type { MachineId } from '../ports/programs.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
 import type { Checker } from './checker.js';
 import type { Answer, Client } from './client.js';
-import type { Companion, Ties } from './companions.js';
+import type { Companion, StartAndVolumes } from './companions.js';
 import type { Consistency } from './consistency.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
 import type { MemberChanges } from './member-changes.js';
@@ -311,7 +311,9 @@ export interface ContainerNode {
 }
 
 /** One node's overrides of {@link ContainerNode} fields, and its additional settings. */
-export interface OwnOfNode extends Partial<Pick<ContainerNode, 'image' | 'clientPort' | 'ports' | 'dataFolder'>>, Ties {
+export interface OwnOfNode
+  extends Partial<Pick<ContainerNode, 'image' | 'clientPort' | 'ports' | 'dataFolder'>>,
+    StartAndVolumes {
   /** Host names by which the other nodes reach this one, besides its id. The first becomes its own host name. */
   readonly hostNames?: readonly string[];
 }

@@ -43,7 +43,7 @@ export interface WorkloadRun {
    */
   simplerThan?(operation: Operation): Iterable<Operation>;
   /**
-   * Called between two sequences of faults, and before an audit. Later operations should use fresh keys, so that they
+   * Called between two scripted scenarios, and before an audit. Later operations should use fresh keys, so that they
    * do not overwrite damage from the earlier faults before a read sees it. Default: the keys stay the same.
    */
   renewKeys?(): void;

@@ -6,7 +6,7 @@ export interface ProbeResult {
   readonly confirmed: boolean;
   /**
    * Only for a request to a node, such as a leadership transfer: the node was asked, and `confirmed` says whether it
-   * complied. A request may fail in a correct cluster, so that is no doubt about the run.
+   * complied. A request may fail in a correct cluster, so that does not make the run unknown.
    */
   readonly accepted?: boolean | undefined;
   /** What was measured, for the report: "n1→n2: connect timed out after 300 ms". */

@@ -86,7 +86,7 @@ export class ClientsMachine implements Machine {
       boot,
       passUntil,
       refused: ignore,
-      doubtReplay: ignore,
+      warnOfReplay: ignore,
       countCalls: ignore,
       showCall: undefined,
       isThrifty: false,

@@ -11,7 +11,7 @@ export class Caveats {
   /** Of all its processes. */
   readonly refused = new Set<string>();
   /** Why a replay may differ. Each continues "n1 …". */
-  readonly doubts = new Set<string>();
+  readonly replayWarnings = new Set<string>();
   /** Those of the last process. */
   ofProcess: (Refusal & { readonly timeUs: Micros })[] = [];
   /** What one of its processes has done without. */
@@ -46,10 +46,10 @@ export function factsOfCaveats(nodes: readonly (readonly [string, Caveats])[]): 
   const refused = [...new Set(nodes.flatMap(([, { refused }]) => [...refused]))];
   const more = refused.length > MOST_LISTED ? `, and ${refused.length - MOST_LISTED} more` : '';
   const suspects = new Set(nodes.flatMap(([, caveats]) => caveats.suspectsAt(Infinity)));
-  const [doubt] = nodes.flatMap(([id, { doubts }]) => [...doubts].map((why) => `${id} ${why}`));
+  const [warning] = nodes.flatMap(([id, { replayWarnings }]) => [...replayWarnings].map((why) => `${id} ${why}`));
   return {
     ...(refused.length > 0 && { refused: refused.slice(0, MOST_LISTED).join(', ') + more }),
     ...(suspects.size > 0 && { refusedSinceServing: [...suspects].join(', ') }),
-    ...(doubt !== undefined && { replayDoubt: doubt }),
+    ...(warning !== undefined && { replayDoubt: warning }),
   };
 }

@@ -102,7 +102,7 @@ function roleOf(loaded: LoadedCompanion, cluster: GuestWorld, machine: () => Gue
       return { ...launch, isIdle: true, callUs: settings.callUs ?? CALL_US };
     },
     isReady: ({ alive }) => alive,
-    tiesOf: () => settings,
+    startAndVolumesOf: () => settings,
     rootOf: () => source?.root,
     commandBeside: (args) => (source ? args : fromCurrentFolder(args)),
   };

@@ -5,10 +5,10 @@ import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
 import { type Backup, SimNode, type Stall } from '../../backends/sim/node.js';
 import type { Host } from '../../backends/sim/streams/host.js';
-import { Restarts } from '../../backends/ties/restarts.js';
+import { Restarts } from '../../backends/start-and-volumes/restarts.js';
 import { stepsVariable } from '../../backends/written-steps.js';
 import type { HostRequest, Respond } from '../../consensus/node/host.js';
-import type { Ties } from '../../core/contracts/companions.js';
+import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import type { NodeCommand } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { Excuse, NodeStatus } from '../../core/history/events.js';
@@ -91,7 +91,7 @@ export interface Role {
    */
   limitIn?(lastWords: readonly string[], mayEnd: boolean): Limit | undefined;
   readonly checksummedFiles?: string | undefined;
-  tiesOf?(node: NodeId): Ties | undefined;
+  startAndVolumesOf?(node: NodeId): StartAndVolumes | undefined;
   /** Undefined if the node has no image. */
   rootOf?(node: NodeId): Root | undefined;
   /** The command line with which a further program starts. It throws if none can. Default: its words. */
@@ -131,7 +131,7 @@ export class GuestNode extends SimNode {
     this.disk.avoided = cluster.options.avoided;
     this.disk.onFailedCall = (path) => cluster.options.onDiskError?.(cluster.world.nowUs, id, path);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
-    this.restarts = new Restarts(id, role.tiesOf?.(id) ?? {}, {
+    this.restarts = new Restarts(id, role.startAndVolumesOf?.(id) ?? {}, {
       ...cluster.options,
       clock: { nowUs: () => cluster.world.nowUs },
     });

@@ -161,7 +161,7 @@ export class GuestProcess implements Machine {
       freeLogs,
       writeOutput: (to, bytes) => this.output(bytes, (copy) => context.onOutput(to, copy), freeLogs.includes(to)),
       refused: (refusal) => caveats.refuse(refusal, world.nowUs),
-      doubtReplay: (why) => caveats.doubts.add(why),
+      warnOfReplay: (why) => caveats.replayWarnings.add(why),
       passUntil: (timeUs) => this.passUntil(timeUs),
       countCalls: onCalls,
       showCall: onCall && ((text) => onCall(time.reachedUs, text)),

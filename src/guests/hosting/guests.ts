@@ -26,8 +26,8 @@ import type { GuestRole, RoleContext } from './guest-role.js';
 import type { GuestWorld } from './guest-world.js';
 import type { LoadedCompanions } from './load-companions.js';
 import { MachinePrograms } from './machine-programs.js';
+import type { SimStartAndVolumes } from './start-and-volumes.js';
 import { adviceOnDate } from './start-date.js';
-import type { SimTies } from './ties.js';
 import { Twin } from './twin.js';
 
 const LOOK_AGAIN_US = 5000;
@@ -54,7 +54,7 @@ export class Guests implements Population {
     readonly facts: Readonly<Record<string, string>>,
     roleIn: (context: RoleContext) => GuestRole,
     companions?: LoadedCompanions,
-    private readonly ties?: SimTies,
+    private readonly startAndVolumes?: SimStartAndVolumes,
   ) {
     const { world, network, options } = surroundings;
     this.stalls = options.hasLinuxTcp ? new Stalls(world, options.onTcpWait) : undefined;
@@ -65,7 +65,7 @@ export class Guests implements Population {
       options.random.fork('tcp'),
       (link, bytes) => options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
       this.stalls,
-      ties?.addresses,
+      startAndVolumes?.addresses,
       (options.processors ?? 1) > 1,
     );
     tcp.onAnswer = options.onAnswer;
@@ -87,7 +87,7 @@ export class Guests implements Population {
       tcp,
       packages,
       sight: this.functions,
-      volumes: ties?.volumes,
+      volumes: startAndVolumes?.volumes,
       nodes: this.served,
     };
     this.cluster = context;
@@ -115,17 +115,17 @@ export class Guests implements Population {
   }
 
   get addresses(): Population['addresses'] {
-    return this.ties?.addresses;
+    return this.startAndVolumes?.addresses;
   }
 
   get startsInOrder(): boolean {
-    return this.ties?.isOrdered === true;
+    return this.startAndVolumes?.isOrdered === true;
   }
 
   async start(): Promise<void> {
     const { clock, world } = this.surroundings;
     try {
-      if (this.startsInOrder) await this.ties?.start(this.machines, this.programs as MachinePrograms);
+      if (this.startsInOrder) await this.startAndVolumes?.start(this.machines, this.programs as MachinePrograms);
       while (!(await this.role.haveStarted())) await sleep(clock, LOOK_AGAIN_US);
     } catch (error) {
       const advice = error instanceof AssayError && adviceOnDate(error.message, world.startMs);

@@ -2,7 +2,7 @@ import { hashOfBuild } from '../../backends/build/build.js';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { Population, Surroundings } from '../../backends/sim/population.js';
 import { USUAL_START_MS } from '../../backends/sim/world.js';
-import { needsOrder, tiedMachines } from '../../backends/ties/machines.js';
+import { clusterMachines, needsOrder } from '../../backends/start-and-volumes/machines.js';
 import { versionsOf } from '../../backends/upgrades.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -15,8 +15,8 @@ import { LineGuests } from './line-guests.js';
 import type { LoadedCompanions } from './load-companions.js';
 import { Programs } from './programs.js';
 import { ServerGuests } from './server-guests.js';
+import type { SimStartAndVolumes } from './start-and-volumes.js';
 import { startDateOf } from './start-date.js';
-import type { SimTies } from './ties.js';
 
 type Wanted = Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'nodes' | 'onProgress'>;
 
@@ -30,26 +30,26 @@ interface Loaded {
 
 export async function loadGuests(options: ClusterOptions): Promise<(surroundings: Surroundings) => Population> {
   const { facts, roleIn, locate, companions } = await loadMachines(options);
-  const tiesIn = await loadTies(options);
+  const startAndVolumesIn = await loadStartAndVolumes(options);
   const startMs = startDateOf(options, locate);
   if (startMs !== USUAL_START_MS) facts.startDate = new Date(startMs).toISOString();
   return (surroundings) => {
     surroundings.world.startMs = startMs;
-    return new Guests(surroundings, facts, roleIn, companions, tiesIn?.(surroundings));
+    return new Guests(surroundings, facts, roleIn, companions, startAndVolumesIn?.(surroundings));
   };
 }
 
 /** Undefined if no machine needs an order, or has a fixed address or a volume. */
-async function loadTies({
+async function loadStartAndVolumes({
   system,
   systemOptions,
   nodes,
-}: Wanted): Promise<((surroundings: Surroundings) => SimTies) | undefined> {
+}: Wanted): Promise<((surroundings: Surroundings) => SimStartAndVolumes) | undefined> {
   const { guest, image } = nodeTraitsOf(system);
-  const tied = tiedMachines(guest ?? image ?? {}, nodes, companionsOf(system, systemOptions), system.mostNodes);
-  if (!tied.some((machine) => needsOrder(machine) || machine.address || machine.volumes?.length)) return undefined;
-  const ties = await import('./ties.js');
-  return (surroundings) => new ties.SimTies(tied, surroundings);
+  const machines = clusterMachines(guest ?? image ?? {}, nodes, companionsOf(system, systemOptions), system.mostNodes);
+  if (!machines.some((machine) => needsOrder(machine) || machine.address || machine.volumes?.length)) return undefined;
+  const loaded = await import('./start-and-volumes.js');
+  return (surroundings) => new loaded.SimStartAndVolumes(machines, surroundings);
 }
 
 /** Loads the programs or images of a cluster's nodes and companions. */

@@ -2,10 +2,10 @@ import { AfterStarts } from '../../backends/after-starts.js';
 import { isAmong } from '../../backends/docker/containers/data-files.js';
 import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
-import { PORTLESS_US } from '../../backends/ties/restarts.js';
+import { PORTLESS_US } from '../../backends/start-and-volumes/restarts.js';
 import { within } from '../../backends/within.js';
 import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
-import type { Ties } from '../../core/contracts/companions.js';
+import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';
 import type { Executed } from '../../core/contracts/system-groups.js';
@@ -66,10 +66,11 @@ export abstract class Servers implements GuestRole {
   started(id: NodeId): void {
     this.afterStarts.started(id);
     // It may give up again, so it must stay for a while again.
-    if (this.tiesOf(id)?.restart && Number.isFinite(this.portlessFromUs.get(id))) this.portlessFromUs.delete(id);
+    if (this.startAndVolumesOf(id)?.restart && Number.isFinite(this.portlessFromUs.get(id)))
+      this.portlessFromUs.delete(id);
   }
 
-  tiesOf(id: NodeId): Ties | undefined {
+  startAndVolumesOf(id: NodeId): StartAndVolumes | undefined {
     return this.settings.perNode?.[originalOf(id)];
   }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HealthCheck } from '../../backends/ties/health-check.js';
+import type { HealthCheck } from '../../backends/start-and-volumes/health-check.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';

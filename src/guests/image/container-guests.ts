@@ -36,7 +36,7 @@ export class ContainerGuests extends Servers {
     const { nodes, systemOptions: firstOptions } = context.options;
     const command = container.command({ id, nodes, options, firstOptions });
     // Outside `perNode`, a field of that name is the adapter's own.
-    const { volumes = [], postStart = [] } = this.tiesOf(id) ?? {};
+    const { volumes = [], postStart = [] } = this.startAndVolumesOf(id) ?? {};
     return launchOfImage(this.node(machine), source, command, { ...forNode(container, id), volumes, postStart });
   }
 

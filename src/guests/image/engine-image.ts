@@ -2,7 +2,7 @@ import { thisArchitecture } from '../../backends/architecture.js';
 import { wayToPlatform } from '../../backends/docker/containers/image-platform.js';
 import { serverImageOf } from '../../backends/docker/containers/images.js';
 import type { Engine } from '../../backends/docker/engine/engine.js';
-import { healthCheckIn } from '../../backends/ties/health-check.js';
+import { healthCheckIn } from '../../backends/start-and-volumes/health-check.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { ImageSettings } from './cache.js';

@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
-import type { Ties } from '../../core/contracts/companions.js';
+import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import type { NodeCommand, ServerImage } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { onThisMachine } from '../archive/host.js';
@@ -44,7 +44,7 @@ interface Furniture {
   /** Default: that of the image. */
   readonly user?: string | undefined;
   readonly dataFolder: string | undefined;
-  readonly volumes?: Ties['volumes'];
+  readonly volumes?: StartAndVolumes['volumes'];
   readonly workingFolder: string;
   readonly files: Readonly<Record<string, string>>;
   readonly modes?: NodeCommand['modes'];

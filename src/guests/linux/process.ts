@@ -274,11 +274,11 @@ export class NativeProcess implements Guest {
       case 'diskFaultMet':
         return void kernel.files.meetFault();
       case 'preempted':
-        return void kernel.doubtReplay(
+        return void kernel.warnOfReplay(
           `computed for seconds without a system call, and was preempted ${this.stackOf(report)[0]}`,
         );
       case 'untrapped':
-        return void kernel.doubtReplay(`may take random numbers or the time from the processor in ${report.path}`);
+        return void kernel.warnOfReplay(`may take random numbers or the time from the processor in ${report.path}`);
       case 'usedFile':
         return void (host.observer && reportUse(host.observer, this.launch, report));
       case 'code':

@@ -3,7 +3,7 @@ import type { Inode } from '../../backends/sim/files/names.js';
 import type { Opened, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { ProcessTime } from '../../backends/sim/process-time.js';
-import { isWithin, type Mount } from '../../backends/ties/volume-owners.js';
+import { isWithin, type Mount } from '../../backends/start-and-volumes/volume-owners.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Limit } from '../limits.js';
 import type { ReportAbout } from '../linux/wire/messages.js';

@@ -7,7 +7,7 @@ import { ProcessFiles } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { ProcessTime } from '../../backends/sim/process-time.js';
 import type { World } from '../../backends/sim/world.js';
-import type { Mount, OwnedVolume } from '../../backends/ties/volume-owners.js';
+import type { Mount, OwnedVolume } from '../../backends/start-and-volumes/volume-owners.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';

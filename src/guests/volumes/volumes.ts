@@ -3,8 +3,8 @@ import { copyEntries } from '../../backends/sim/files/copy.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Surroundings } from '../../backends/sim/population.js';
 import type { ProcessTime } from '../../backends/sim/process-time.js';
-import type { TiedMachine } from '../../backends/ties/machines.js';
-import { isWithin, ownedVolumes } from '../../backends/ties/volume-owners.js';
+import type { ClusterMachine } from '../../backends/start-and-volumes/machines.js';
+import { isWithin, ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
@@ -23,7 +23,7 @@ export class Volumes {
   private readonly all: readonly SharedVolume[];
 
   /** @throws AssayError as `ownedVolumes` */
-  constructor(machines: readonly TiedMachine[], { world, options }: Surroundings) {
+  constructor(machines: readonly ClusterMachine[], { world, options }: Surroundings) {
     const random = options.random.fork('volumes');
     this.all = ownedVolumes(machines).map(
       (volume) => new SharedVolume(volume, world, random.fork(volume.name), options.onNote, options.isOlderDisk),

@@ -4,7 +4,7 @@ import type { CampaignRecord } from '../store/campaign-record.js';
 import { causesOf } from '../verdict/causes.js';
 import { nameOf } from '../verdict/failure.js';
 import { decisiveVerdict, describeKnownRuns } from '../verdict/known.js';
-import { byCause } from '../verdict/sightings.js';
+import { byCause } from '../verdict/occurrences.js';
 import { describeTally, tallyOf } from '../verdict/tally.js';
 import {
   BISECT_ADVICE,

@@ -3,9 +3,9 @@ import { showTime } from '../../core/kernel/units.js';
 import type { Unusual, UnusualSign } from '../store/unusual.js';
 import {
   describeBasis,
-  describeDoubt,
   describeOptions,
   describeRarity,
+  describeSignCaveat,
   functionName,
   lastResortOf,
   leadsOf,
@@ -24,7 +24,7 @@ export function renderUnusual(unusual: Unusual, columns = 100): string {
     ...leads.map((sign) =>
       hanging(
         '   - ',
-        `${showTime(sign.timeUs)}: ${told(sign)}; ${describeRarity(sign, unusual)}${sign.doubt ? `. ${describeDoubt(sign)}` : ''}`,
+        `${showTime(sign.timeUs)}: ${told(sign)}; ${describeRarity(sign, unusual)}${sign.doubt ? `. ${describeSignCaveat(sign)}` : ''}`,
         columns,
       ),
     ),

@@ -8,17 +8,17 @@ import { type Caveats, caveatsSchema } from './caveats.js';
 import { fileOperationsSchema } from './file-operations.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownStateSchema } from './known-failures.js';
+import { failureOccurrenceSchema } from './occurrences.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
-import { sightingSchema } from './sightings.js';
 import { sourcesSchema } from './sources.js';
 import {
   chosenWorkloadSchema,
-  classicsSchema,
   explorationStateSchema,
   huntStateSchema,
   proofStateSchema,
   searchSchema,
+  standardScenariosSchema,
 } from './strategy-states.js';
 import { testedBuildSchema, testedOptionsSchema } from './tested.js';
 import { signTalliesSchema, unusualSchema } from './unusual.js';
@@ -43,7 +43,7 @@ const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
  */
 export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
 
-const doubtSchema = z.object({
+const unknownReasonSchema = z.object({
   reason: z.enum(REASONS),
   checker: z.string().optional(),
   summary: z.string(),
@@ -61,9 +61,9 @@ const countSchema = z.object({
   role: z.enum(['required', 'drawn', 'replaced']),
   runs: z.number().int().positive(),
   /** For unknown runs: the reason, the checker that gave it, the first such run, and the runs that have folders. */
-  reason: doubtSchema.shape.reason.optional(),
+  reason: unknownReasonSchema.shape.reason.optional(),
   checker: z.string().optional(),
-  isSafety: doubtSchema.shape.isSafety,
+  isSafety: unknownReasonSchema.shape.isSafety,
   first: z.object({ title: z.string(), summary: z.string(), replay: z.string().optional() }).optional(),
   runIds: z.array(z.string()).optional(),
 });
@@ -164,7 +164,7 @@ export const campaignRunSchema = z.object({
   later: z.array(z.object({ failure: failureSchema, headline: z.string(), after: z.string().optional() })).optional(),
   /** Only for the simplest run with its failure. */
   unusual: unusualSchema.optional(),
-  doubt: doubtSchema.optional(),
+  doubt: unknownReasonSchema.optional(),
   reproduced: runRecordSchema.shape.reproduced,
   checks: z.array(
     z.object({
@@ -204,7 +204,7 @@ const variedRunSchema = z.object({
   counts: campaignRunSchema.shape.counts.optional(),
   judgedSteps: campaignRunSchema.shape.judgedSteps,
   /** In records of older versions, `reason` is missing, and a run with too little evidence has no `doubt`. */
-  doubt: doubtSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
+  doubt: unknownReasonSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
 });
 
 /** Options of the clients that varied runs draw, unless the user chose them. */
@@ -324,7 +324,7 @@ export const campaignRecordSchema = z.object({
   /** The failures that a search found, excluding known failures. */
   failures: z.array(foundFailureSchema).optional(),
   /** Only in a hunt: what came with each of these, and with the failures that no run counts for. */
-  sightings: z.array(sightingSchema).optional(),
+  sightings: z.array(failureOccurrenceSchema).optional(),
   known: knownStateSchema.optional(),
   /** Only with `--bugs`. */
   bugs: bugsStateSchema.optional(),
@@ -363,8 +363,8 @@ export const campaignRecordSchema = z.object({
   /** Only in a certification. Absent in records of older versions. */
   build: testedBuildSchema.optional(),
   tested: testedOptionsSchema.optional(),
-  /** For a plan with `needs`: the classics that no valid or invalid run has played. */
-  classics: classicsSchema.optional(),
+  /** For a plan with `needs`: the standard scenarios that no valid or invalid run has played. */
+  classics: standardScenariosSchema.optional(),
   /** Only for a server in the simulator. */
   sources: sourcesSchema.optional(),
   search: searchSchema.optional(),
@@ -395,7 +395,7 @@ export type CampaignPlan = NonNullable<CampaignRecord['plan']>;
 export type VariedRun = z.infer<typeof variedRunSchema>;
 export type LoadOption = (typeof LOAD_OPTIONS)[number];
 export type Shard = NonNullable<CampaignRecord['shard']>;
-export type Doubt = z.infer<typeof doubtSchema>;
+export type UnknownReason = z.infer<typeof unknownReasonSchema>;
 export type Count = z.infer<typeof countSchema>;
 export type FoundFailure = z.infer<typeof foundFailureSchema>;
 

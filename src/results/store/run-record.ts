@@ -202,7 +202,7 @@ export const runOptionsSchema = z.object({
   thrifty: z.boolean().optional(),
   /**
    * Whether a Linux program writes to stdout and stderr, and reads the clock, without moving any later event. It can then
-   * log more and keep its course. Older runs and schedules have other events. Default: true, except with a schedule.
+   * log more and keep its events. Older runs and schedules have other events. Default: true, except with a schedule.
    */
   freeLogs: z.boolean().optional(),
   /**
@@ -277,17 +277,17 @@ export const runOptionsSchema = z.object({
 export type RunOptions = z.infer<typeof runOptionsSchema>;
 
 /**
- * Whether the run's nemeses play sequences or episodes. The load then lasts until they have ended, and the time limit is only its
- * minimum length.
+ * Whether the run's nemeses play scripted scenarios or episodes. The load then lasts until they have ended, and the
+ * time limit is only its minimum length.
  */
-export function hasSequences({ nemeses }: Pick<RunOptions, 'nemeses'>): boolean {
-  return sequencesIn({ nemeses }) > 0;
+export function hasScriptedScenarios({ nemeses }: Pick<RunOptions, 'nemeses'>): boolean {
+  return countScenarios({ nemeses }) > 0;
 }
 
-/** The number of the run's episodes, and of its sequences outside them. */
-export function sequencesIn({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
-  const sequences = nemeses.filter((spec) => spec.options.after === 'calm' && episodeOf(spec) === 0);
-  return episodesIn({ nemeses }) + sequences.length;
+/** The number of the run's episodes, and of its scripted scenarios outside them. */
+export function countScenarios({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
+  const scenarios = nemeses.filter((spec) => spec.options.after === 'calm' && episodeOf(spec) === 0);
+  return episodesIn({ nemeses }) + scenarios.length;
 }
 
 export function episodesIn(run: Pick<RunOptions, 'nemeses'>): number {

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
+import { triggerCountsSchema } from './occurrences.js';
 import { commandCountsSchema, runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import { setupSchema } from './setup.js';
-import { triggerCountsSchema } from './sightings.js';
 import { timeSpentSchema } from './time-spent.js';
 
 const natural = z.number().int().nonnegative();
@@ -48,7 +48,7 @@ export const searchSchema = z.object({
   episodes: natural.optional(),
   /** How often a node was spared a fault, because its run had as many faulty nodes as the system tolerates. */
   spared: natural.optional(),
-  /** Extra schedules that clusters played after their first one: a run with four sequences or episodes adds three. */
+  /** Extra schedules that clusters played after their first one: a run with four scripted scenarios or episodes adds three. */
   laterSchedules: natural.optional(),
   /** Runs of guests that gave the same events when they were made twice. */
   twice: natural.optional(),
@@ -64,8 +64,8 @@ export const searchSchema = z.object({
   continues: z.string().optional(),
 });
 
-/** The names of the classics that a hunt has not played, and of those among them that its cluster cannot have. */
-export const classicsSchema = z.object({
+/** The names of the standard scenarios that a hunt has not played, and of those among them that its cluster cannot have. */
+export const standardScenariosSchema = z.object({
   unplayed: z.array(z.string()),
   impossible: z.array(z.string()),
   /** The run that played the last possible one, and the hunt's real time at its end. */
@@ -78,7 +78,7 @@ export type CameTrue = z.infer<typeof cameTrueSchema>;
 
 export const huntStateSchema = z.object({
   /** Absent in hunts of older releases. */
-  classics: classicsSchema.optional(),
+  classics: standardScenariosSchema.optional(),
   /** In a hunt of test commands: what became of each, and how many runs reached an `eventually_` or a `finally_`. */
   commands: z.object({ counts: commandCountsSchema, closed: natural }).optional(),
   /** False if no checker read the nodes' traces. */
@@ -168,8 +168,8 @@ export const explorationStateSchema = z.object({
 /** How one try of a failure went. */
 const trySchema = z.object({
   /**
-   * `failed`: it showed the failure. `passed`: it reached the decisive moment, and did not. `diverted`: it had all its
-   * faults, but they met something else. `missed`: it says nothing about the failure.
+   * `failed`: it showed the failure. `passed`: it reached the triggering situation, and did not. `diverted`: it had all
+   * its faults, but they met something else. `missed`: it says nothing about the failure.
    */
   outcome: z.enum(['failed', 'passed', 'diverted', 'missed']),
   /** Why it did not reach the moment. A clause without a full stop. */
@@ -232,7 +232,7 @@ export const proofStateSchema = setupsSchema.extend({
 
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;
 export type ChosenNemesis = ChosenWorkload;
-export type ClassicsState = z.infer<typeof classicsSchema>;
+export type StandardScenariosState = z.infer<typeof standardScenariosSchema>;
 export type HuntState = z.infer<typeof huntStateSchema>;
 export type ExplorationState = z.infer<typeof explorationStateSchema>;
 export type ProofState = z.infer<typeof proofStateSchema>;

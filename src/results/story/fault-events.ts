@@ -29,11 +29,11 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
     }
     const text = textOf(event, faults);
     const damage = event.phase === 'inject' ? explainBacklog(fault) + explainBreaks(fault) : '';
-    const doubt = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
+    const caveat = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
     const breaks = (fault.kind === 'cut' && probe.hits) || [];
     return text === undefined
       ? []
-      : [...breaks, { timeUs: beganUs, text: text + damage + doubt }, ...forcedEnds(event)];
+      : [...breaks, { timeUs: beganUs, text: text + damage + caveat }, ...forcedEnds(event)];
   });
   return [...twinEvents(twins), ...others];
 }

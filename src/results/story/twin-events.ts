@@ -31,14 +31,14 @@ function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] 
     `${haveEnded(nodes)}, and ${nodes.length === 1 ? 'starts again from a new copy of the disk' : 'start again from new copies of the disks'}`;
   const end = (nodes: readonly NodeId[]) =>
     `${endsEarly ? haveEnded(nodes) : doing(nodes.map(twinOf), 'ends', 'end')}, and all nodes reach ${named(nodes)} again`;
-  const doubt = confirmed ? '' : ' (not confirmed)';
+  const caveat = confirmed ? '' : ' (not confirmed)';
   const change = ({ isRestart }: Sides, nodes: readonly NodeId[]) => (isRestart ? restart(nodes) : 'the sides change');
   return [
     ...sides.map(
       (each, place): Step => ({
         timeUs: each.fromUs,
         node,
-        tell: (nodes) => `${place === 0 ? start(nodes) + doubt : change(each, nodes)}: ${whoReaches(each, nodes)}`,
+        tell: (nodes) => `${place === 0 ? start(nodes) + caveat : change(each, nodes)}: ${whoReaches(each, nodes)}`,
       }),
     ),
     ...(toUs === null ? [] : [{ timeUs: toUs, node, tell: end }]),

@@ -53,7 +53,7 @@ function mark(check: CheckResult, reason: MarkReason, covers: (anomaly: Anomaly)
     return { ...check, anomalies, marked, ...(worst !== check.anomalies[0] && { summary: `${worst.title}.` }) };
   const { effect, because } = REASONS[reason];
   const lead =
-    effect === 'doubted'
+    effect === 'inconclusive'
       ? `${because.charAt(0).toUpperCase()}${because.slice(1)}${evidence}, which may explain this`
       : `Not counted, because ${because}`;
   const { [LIKELY_CAUSE]: _, ...facts } = check.facts;
@@ -64,8 +64,9 @@ function mark(check: CheckResult, reason: MarkReason, covers: (anomaly: Anomaly)
 function withEffects(check: CheckResult): CheckResult {
   if (check.verdict !== 'valid' || !check.marked) return check;
   const reasons = check.marked.map(({ reason }) => REASONS[reason]);
-  const doubted = reasons.find(({ effect }) => effect === 'doubted');
+  const inconclusive = reasons.find(({ effect }) => effect === 'inconclusive');
   const { caveat = 'warning', ...plain } = check;
-  if (doubted) return { ...plain, verdict: 'unknown', ...(doubted.doubt && { reason: doubted.doubt }) };
+  if (inconclusive)
+    return { ...plain, verdict: 'unknown', ...(inconclusive.unknownReason && { reason: inconclusive.unknownReason }) };
   return reasons.some(({ effect }) => effect === 'unproven') ? { ...plain, caveat } : check;
 }

@@ -2,8 +2,8 @@ import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import type { CampaignEvidence, Count } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
-import { doubtOf } from './doubt.js';
 import { countOf, describeReasons, runsIn, type Tally } from './tally.js';
+import { unknownReasonOf } from './unknown-reason.js';
 import { isTolerated } from './unknowns.js';
 
 /** What a campaign demands of its runs, besides that none finds a violation. */
@@ -57,7 +57,10 @@ export function decidingRun<Run extends Pick<RunRecord, 'verdict' | 'checks' | '
 ): Run | undefined {
   const runs = [...required, ...drawn];
   const tally = runs.map((run, index) =>
-    countOf({ title: '', verdict: run.verdict, doubt: doubtOf(run) }, index < required.length ? 'required' : 'drawn'),
+    countOf(
+      { title: '', verdict: run.verdict, doubt: unknownReasonOf(run) },
+      index < required.length ? 'required' : 'drawn',
+    ),
   );
   const { verdict } = judge(tally, { finished: true });
   return runs[tally.findIndex((row) => (verdict === 'unknown' ? leavesOpen(row) : row.verdict === verdict))];

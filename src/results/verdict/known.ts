@@ -4,10 +4,10 @@ import { TRIGGERS } from '../../core/contracts/triggers.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { KnownFailure, KnownState } from '../store/known-failures.js';
-import type { Sighting } from '../store/sightings.js';
+import type { FailureOccurrence } from '../store/occurrences.js';
 import { failureOf, nameOf, sameFailure } from './failure.js';
 import { judge, type Standard } from './judge.js';
-import { causeAmong, isApart, sightingOf } from './sightings.js';
+import { causeAmong, isApart, occurrenceOfFailure } from './occurrences.js';
 import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
 import { neededTriggerOf } from './triggers.js';
 
@@ -68,7 +68,7 @@ export function addPlaces(failure: FoundFailure, places: readonly string[] = [])
  * campaign has a new failure. Empty if there is no new one.
  */
 export function offeredEntries(record: CampaignRecord): KnownFailure[] {
-  const { known, failures = [], sightings = [], runs } = record;
+  const { known, failures = [], sightings: occurrences = [], runs } = record;
   const listed = runs.flatMap(({ failure, after, headline, isKnown, later = [] }) =>
     (failure && !isKnown ? [{ failure, after, headline }, ...later] : []).map((each) => ({
       ...each.failure,
@@ -76,25 +76,28 @@ export function offeredEntries(record: CampaignRecord): KnownFailure[] {
       headline: each.headline,
     })),
   );
-  const unsighted = failures.filter((failure) => !sightingOf(failure, record));
-  const placed = unsighted.flatMap((failure) => failure.places?.map((place) => ({ ...failure, place })) ?? failure);
+  const uncounted = failures.filter((failure) => !occurrenceOfFailure(failure, record));
+  const placed = uncounted.flatMap((failure) => failure.places?.map((place) => ({ ...failure, place })) ?? failure);
   const offered = new Map<string, KnownFailure>();
   for (const { after, headline, ...found } of [...placed, ...listed]) {
     const entry = { ...failureOf(found), ...(after && { after }) };
     const key = JSON.stringify(entry);
     if (!offered.has(key)) offered.set(key, { ...entry, reason: '', example: headline });
   }
-  const sighted = sightings.filter((seen) => !unsighted.some((failure) => sameFailure(failure, seen)));
-  const entries = [...offered.values(), ...sighted.map((seen) => entryOf(seen, record))];
+  const counted = occurrences.filter((seen) => !uncounted.some((failure) => sameFailure(failure, seen)));
+  const entries = [...offered.values(), ...counted.map((seen) => entryOf(seen, record))];
   return entries.length === 0 ? [] : [...(known?.failures ?? []), ...entries];
 }
 
 const LEAST_RUNS_TOGETHER = 3;
 
 /** An entry that covers all occurrences of a hunt's failure, and little else. Only the other signs of a cause get a reason. */
-function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignRecord): KnownFailure {
+function entryOf(
+  seen: FailureOccurrence,
+  { failures = [], sightings: occurrences = [] }: CampaignRecord,
+): KnownFailure {
   const entry = { ...failureOf(seen), reason: '', example: seen.headline };
-  const cause = causeAmong(seen, sightings);
+  const cause = causeAmong(seen, occurrences);
   if (cause && seen.behind.includes(nameOf(cause))) {
     // A shared trigger may be chance, because audits put a restart before most violations. The user must judge that.
     const isClose = seen.atOnce.includes(nameOf(cause)) || seen.runs >= LEAST_RUNS_TOGETHER;
@@ -104,7 +107,7 @@ function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignReco
       ...(isClose && { reason: `This failure seems to follow from ${nameOf(cause)}.` }),
     };
   }
-  const earlier = sightings.filter((other) => seen.behind.includes(nameOf(other)));
+  const earlier = occurrences.filter((other) => seen.behind.includes(nameOf(other)));
   const [first] = seen.behind;
   const found = failures.find((failure) => sameFailure(failure, seen));
   const trigger = TRIGGERS.find((each) => each === neededTriggerOf(seen, found));

@@ -15,17 +15,17 @@ import { isOnlySlow } from './slow-service.js';
 /**
  * - `excused`: a correct system may do this. The check can be valid.
  * - `unproven`: it may be a bug, but the run cannot prove that. The check can be valid, with a warning.
- * - `doubted`: something other than the system may have caused it. The check is unknown.
+ * - `inconclusive`: something other than the system may have caused it. The check is unknown.
  * - `consequence`: it follows from another finding, which is reported.
  */
-export type Effect = 'excused' | 'unproven' | 'doubted' | 'consequence';
+export type Effect = 'excused' | 'unproven' | 'inconclusive' | 'consequence';
 
 export interface Reason {
   readonly effect: Effect;
   /** Continues "Not counted as a violation because …". */
   readonly because: string;
-  /** Why a doubted check is unknown. Default: `undecided`. */
-  readonly doubt?: DoubtReason;
+  /** Why an inconclusive check is unknown. Default: `undecided`. */
+  readonly unknownReason?: DoubtReason;
   /**
    * Whether the reason covers a finding; a text means yes, and gives the evidence. Absent if only the checker can know
    * that, and marks the finding itself.
@@ -58,8 +58,11 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   'companion-exit': { effect: 'unproven', because: 'the exit of an auxiliary machine is not necessarily a bug' },
   restarted: { effect: 'excused', because: 'the command exited during startup, and has a restart policy' },
   'harmless-line': { effect: 'excused', because: 'the adapter lists the line in `harmlessLines`' },
-  'ended-from-outside': { effect: 'doubted', because: 'the node lacked memory or space, or was killed from outside' },
-  'never-ready': { effect: 'doubted', because: 'the node never answered, so its command may be wrong' },
+  'ended-from-outside': {
+    effect: 'inconclusive',
+    because: 'the node lacked memory or space, or was killed from outside',
+  },
+  'never-ready': { effect: 'inconclusive', because: 'the node never answered, so its command may be wrong' },
   'broken-assertion': { effect: 'consequence', because: 'a failed assertion made the program stop' },
 
   // Replicas
@@ -71,11 +74,11 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
 
   // Traces and histories
   unrecorded: { effect: 'unproven', because: 'an unrecorded event could explain the finding' },
-  'incomplete-record': { effect: 'doubted', because: 'the history or trace lacks what the check needs' },
+  'incomplete-record': { effect: 'inconclusive', because: 'the history or trace lacks what the check needs' },
   'timer-fault': { effect: 'excused', because: 'a fault had paused the node, or changed its clock or timeouts' },
 
   // Liveness
-  unhealed: { effect: 'doubted', because: 'a fault may not have been healed' },
+  unhealed: { effect: 'inconclusive', because: 'a fault may not have been healed' },
   'lasting-fault': { effect: 'unproven', because: 'an earlier fault or crash may still have had an effect' },
   'no-promise': { effect: 'unproven', because: 'the system promises no such time limit' },
   'other-node-served': {
@@ -85,14 +88,14 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
 
   // Whole runs and campaigns
   'cut-off': {
-    effect: 'doubted',
-    doubt: 'cut-off',
+    effect: 'inconclusive',
+    unknownReason: 'cut-off',
     because: 'the run was cut off before its end',
     covers: ({ check, anomaly }, run) => !anomaly.isSafety && isLeftOut(check, run),
   },
   overloaded: {
-    effect: 'doubted',
-    doubt: 'overloaded',
+    effect: 'inconclusive',
+    unknownReason: 'overloaded',
     because: 'the machine was overloaded',
     covers({ anomaly: { late } }, { machine }) {
       if (!late || !machine) return false;
@@ -102,14 +105,14 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
     },
   },
   'real-timers': {
-    effect: 'doubted',
+    effect: 'inconclusive',
     because: 'the nodes used real-time timers, which the simulator does not advance',
     covers: ({ check }, { checks }) =>
       SERVICE_CHECKS.includes(check.checker) && checks.some(({ checker }) => checker === REAL_TIMERS),
   },
   'of-client': { effect: 'excused', because: 'it is a failure of the client program, not of the system' },
   'client-failed': {
-    effect: 'doubted',
+    effect: 'inconclusive',
     because: 'the client program failed',
     covers({ check: { checker }, anomaly }, { checks, checkers = [] }) {
       const client = checks.find((check) => check.checker === CLIENT_CHECK);
@@ -121,7 +124,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
     },
   },
   'client-threw': {
-    effect: 'doubted',
+    effect: 'inconclusive',
     because: "the client's own code kept throwing exceptions",
     covers: ({ anomaly }, { clientErrors }) => clientErrors?.behind(anomaly) ?? false,
   },
@@ -136,7 +139,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
     covers: ({ anomaly }, { consequences }) => consequences?.has(anomaly) === true,
   },
   'heavy-load': {
-    effect: 'doubted',
+    effect: 'inconclusive',
     because: "the load may have exceeded the system's capacity",
     covers: (_, { hasHeavyLoad = false, checks }) => hasHeavyLoad && isOnlySlow({ verdict: 'invalid', checks }),
   },

@@ -7,7 +7,7 @@ import {
   REASONS,
   type VariedRun,
 } from '../store/campaign-record.js';
-import type { Doubt } from './doubt.js';
+import type { UnknownReason } from './unknown-reason.js';
 import { mayBeBug, mayRepeat, UNKNOWNS } from './unknowns.js';
 
 /** Every run that a campaign made. Runs that ended in the same way share a row. */
@@ -53,10 +53,11 @@ export function tallyOf(campaign: CampaignRecord): Tally {
 
 /** The tally of a campaign that lists each run. */
 export function tallyOfLists({ runs, replaced = [], varied = [], profile }: CampaignRecord): Count[] {
-  const stored = (run: CampaignRun, role: Count['role']) => countOf({ ...run, doubt: doubtOfListed(run) }, role);
+  const stored = (run: CampaignRun, role: Count['role']) =>
+    countOf({ ...run, doubt: unknownReasonOfListed(run) }, role);
   // A proof only needs enough clean runs, so extra runs that were inconclusive by bad luck do not count against it.
   const isSpare = (run: CampaignRun) =>
-    (profile === 'prove-fix' && mayRepeat(doubtOfListed(run), { virtualTime: false })) ||
+    (profile === 'prove-fix' && mayRepeat(unknownReasonOfListed(run), { virtualTime: false })) ||
     // A run that the budget stopped is not required either. It is listed with the runs that were skipped for lack of
     // time.
     run.stoppedBy === 'budget' ||
@@ -64,7 +65,7 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
     ...replaced.map((run) => stored(run, 'replaced')),
-    ...varied.map((run) => countOf({ ...run, doubt: doubtOfVaried(run), replay: run.doubt?.replay }, 'drawn')),
+    ...varied.map((run) => countOf({ ...run, doubt: unknownReasonOfVaried(run), replay: run.doubt?.replay }, 'drawn')),
   ]);
 }
 
@@ -76,8 +77,8 @@ export function isSpareSample({ episodes, doubt }: CampaignRun): boolean {
   return episodes !== undefined && doubt !== undefined && !mayBeBug(doubt);
 }
 
-/** Why a listed run is unknown. For records of older versions, which store no doubt, it is inferred from the checks. */
-export function doubtOfListed(run: CampaignRun): Doubt | undefined {
+/** Why a listed run is unknown. For records of older versions, which store no `doubt`, it is inferred from the checks. */
+export function unknownReasonOfListed(run: CampaignRun): UnknownReason | undefined {
   if (run.verdict !== 'unknown' || run.doubt) return run.doubt;
   const open = run.checks.filter(({ verdict }) => verdict === 'unknown');
   const undecided = open.find(({ checker }) => checker !== 'evidence');
@@ -88,9 +89,9 @@ export function doubtOfListed(run: CampaignRun): Doubt | undefined {
 }
 
 /**
- * Why a varied run is unknown. Records of older versions have no reason, and for too little evidence no doubt at all.
+ * Why a varied run is unknown. Records of older versions have no reason, and for too little evidence no `doubt` at all.
  */
-function doubtOfVaried({ doubt }: VariedRun): Doubt {
+function unknownReasonOfVaried({ doubt }: VariedRun): UnknownReason {
   if (doubt === undefined)
     return { reason: 'thin-evidence', checker: 'evidence', summary: 'The run tested too little.' };
   return { ...doubt, reason: doubt.reason ?? (doubt.checker === 'evidence' ? 'node-not-back' : 'undecided') };
@@ -107,7 +108,7 @@ export function byVerdict(tally: Tally): Record<Verdict, number> {
 }
 
 /** The unknown runs by reason, the most frequent first. */
-export function byReason(tally: Tally): { readonly reason: Doubt['reason']; readonly runs: number }[] {
+export function byReason(tally: Tally): { readonly reason: UnknownReason['reason']; readonly runs: number }[] {
   return REASONS.map((reason) => ({ reason, runs: runsIn(tally, (row) => row.reason === reason) }))
     .filter(({ runs }) => runs > 0)
     .sort((left, right) => right.runs - left.runs);

@@ -1,7 +1,7 @@
 import { kindsWith } from '../../core/ports/fault-kinds.js';
 import type { FoundFailure } from '../store/campaign-record.js';
+import type { TriggerCounts } from '../store/occurrences.js';
 import type { RunRecord } from '../store/run-record.js';
-import type { TriggerCounts } from '../store/sightings.js';
 
 /** A trigger that is usually near a failure is so in this share of its occurrences. */
 export const USUALLY = 0.75;

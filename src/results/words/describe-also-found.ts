@@ -2,12 +2,12 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import { describePlace } from '../../core/ports/places.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import { nameOf, sameFailure } from '../verdict/failure.js';
-import { type CountedFailure, sharedStaleFiles, sightingOf } from '../verdict/sightings.js';
+import { type CountedFailure, occurrenceOfFailure, sharedStaleFiles } from '../verdict/occurrences.js';
 import { neededTriggerOf } from '../verdict/triggers.js';
 
 /** What came with a failure: its trigger, and the violations that followed it in its first run. */
 export function describeAlsoFound({ failure, signs }: CountedFailure, record: CampaignRecord): string[] {
-  const seen = sightingOf(failure, record);
+  const seen = occurrenceOfFailure(failure, record);
   const trigger = seen && seen.times > 1 && neededTriggerOf(seen, failure);
   // An entry with `after` or another place may have missed for that reason.
   const known = record.known?.failures.find(
@@ -26,7 +26,7 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
 
 /** Names a failure that is counted under another. */
 export function describeSign(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): string {
-  const [file] = sharedStaleFiles(sightingOf(sign, record), sightingOf(cause, record));
+  const [file] = sharedStaleFiles(occurrenceOfFailure(sign, record), occurrenceOfFailure(cause, record));
   const why = file
     ? `Both always followed a power failure that undid the rename to ${file}`
     : `It never occurred without ${nameOf(cause)}`;

@@ -9,7 +9,7 @@ import { type Effect, REASONS } from '../verdict/reasons.js';
 export const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
   excused: 'Not counted as a violation',
   unproven: 'Unproven',
-  doubted: 'Inconclusive',
+  inconclusive: 'Inconclusive',
   consequence: 'Not counted',
 };
 
@@ -25,7 +25,7 @@ export function describeMark(reason: CaveatCount['reason']): string {
 
 /** A check's marked findings in sentences, those with the same reason and message once. */
 export function describeMarked(check: RunRecord['checks'][number]): string[] {
-  // The summary of a doubted check may have told the finding, with its reason.
+  // The summary of an inconclusive check may have told the finding, with its reason.
   const counts = countMarked([check]).filter(
     ({ times, example }) => check.verdict !== 'unknown' || times > 1 || !check.summary.includes(example.summary),
   );

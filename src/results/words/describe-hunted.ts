@@ -5,14 +5,14 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
-import type { ClassicsState, HuntState } from '../store/strategy-states.js';
+import type { HuntState, StandardScenariosState } from '../store/strategy-states.js';
 import { describeNeverTried } from './describe-sources.js';
 
 /** Says in a few lines what the verdict of a hunt is worth. Empty for other campaigns, and for hunts of older releases. */
 export function describeHunted(record: CampaignRecord): string[] {
   const { search, hunt } = record;
-  const { classics, commands } = hunt ?? {};
-  if (!search || !(classics ?? commands)) return [];
+  const { classics: scenarios, commands } = hunt ?? {};
+  if (!search || !(scenarios ?? commands)) return [];
   const kinds = Object.entries(search.faultKinds ?? {})
     .filter(([, faults]) => faults > 0)
     .sort(([left, many], [right, more]) => more - many || left.localeCompare(right));
@@ -31,7 +31,7 @@ export function describeHunted(record: CampaignRecord): string[] {
           `Assay left a node out of a fault ${count(search.spared, 'time')}, because the run already had the maximum number of faulty nodes.`,
         ]
       : []),
-    ...(classics ? [describeClassics(classics, whyImpossible(search))] : []),
+    ...(scenarios ? [describeStandardScenarios(scenarios, whyImpossible(search))] : []),
     ...[describeNeverTried(record) ?? []].flat(),
     ...(commands && !isOwn ? describeRun(commands) : []),
   ];
@@ -57,7 +57,10 @@ function whyImpossible({ nemeses, without }: NonNullable<CampaignRecord['search'
   return flags.length > 0 ? `left out by ${flags.join(' or ')}, or not supported` : 'not possible here';
 }
 
-function describeClassics({ unplayed, impossible, completed }: ClassicsState, whyNot: string): string {
+function describeStandardScenarios(
+  { unplayed, impossible, completed }: StandardScenariosState,
+  whyNot: string,
+): string {
   const when = completed ? ` by run ${completed.run}, after ${formatDuration(usFromMs(completed.wallMs))}` : '';
   if (unplayed.length === 0) return `All standard fault scenarios ran${when}.`;
   const reasons = [

@@ -1,5 +1,5 @@
 import { count, enumerated } from '../../core/kernel/count.js';
-import { episodesIn, hasSequences, type RunRecord } from '../store/run-record.js';
+import { episodesIn, hasScriptedScenarios, type RunRecord } from '../store/run-record.js';
 
 /** "raft (reads=follower)" */
 export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
@@ -23,7 +23,8 @@ export function faultSources(
   if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
   const episodes = episodesIn({ nemeses });
   const parts = episodes > 0 ? count(episodes, 'episode') : 'scripted scenarios';
-  if (hasSequences({ nemeses })) return [`${parts} of ${enumerated([...new Set(nemeses.map(({ name }) => name))])}`];
+  if (hasScriptedScenarios({ nemeses }))
+    return [`${parts} of ${enumerated([...new Set(nemeses.map(({ name }) => name))])}`];
   return nemeses.map(({ name, options }) => describe(name, options));
 }
 
@@ -31,5 +32,5 @@ export function faultSources(
 export function describeSetting({ options }: Pick<RunRecord, 'options'>): string {
   const { system, systemOptions, backend, nodes, timeLimitMs, seed } = options;
   const scenario = scenarioOf({ options });
-  return `${withOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${hasSequences(options) ? 'at least ' : ''}${timeLimitMs / 1000} s, seed ${seed}`;
+  return `${withOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${hasScriptedScenarios(options) ? 'at least ' : ''}${timeLimitMs / 1000} s, seed ${seed}`;
 }

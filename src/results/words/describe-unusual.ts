@@ -11,18 +11,18 @@ const FEW_SIGNS = 3;
 /** The count beside a failure's name may be higher: it includes runs that broke another rule first. */
 const FAILING = 'runs whose first failure was this one';
 
-/** The signs without a doubt: the `most` telling ones, earliest first. */
+/** The signs without a caveat: the `most` telling ones, earliest first. */
 export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => !doubt).slice(0, most));
 }
 
-export function doubtfulOf({ signs = [] }: Unusual): UnusualSign[] {
+export function weakSignsOf({ signs = [] }: Unusual): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => doubt));
 }
 
 /** If nothing stands out, what came with an untried fault is worth a look, unless it is as much as a restart brings. */
 export function lastResortOf(unusual: Unusual): UnusualSign[] {
-  const ofFaults = doubtfulOf(unusual).filter(({ doubt }) => doubt === 'fault');
+  const ofFaults = weakSignsOf(unusual).filter(({ doubt }) => doubt === 'fault');
   const size = ofFaults.reduce((sum, { followers }) => sum + 1 + (followers?.all ?? 0), unusual.more);
   return leadsOf(unusual).length === 0 && size <= FEW_SIGNS ? ofFaults : [];
 }
@@ -67,7 +67,7 @@ export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { b
     : `in ${ofValid}`;
 }
 
-export function describeDoubt({ doubt, fault }: UnusualSign): string | undefined {
+export function describeSignCaveat({ doubt, fault }: UnusualSign): string | undefined {
   if (doubt === 'calm') return 'This appeared before any fault was injected.';
   if (doubt === 'fault')
     return `This may be normal after any ${fault}: the valid runs had too few faults of that kind to rule that out.`;

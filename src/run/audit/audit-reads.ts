@@ -22,7 +22,7 @@ export interface ReadsContext {
 type Reads = Map<string, Operation>;
 
 /** An audit reads the latest keys of these kinds. The final reads take all. */
-const MOST_KEYS = { written: 16, doubted: 4, unseen: 16, deleted: 12 } as const;
+const MOST_KEYS = { written: 16, uncertain: 4, unseen: 16, deleted: 12 } as const;
 
 /** How many acknowledged updates are read back at once: under each cut, and in the rest of an episode. */
 const READ_BACK = 2;
@@ -40,7 +40,7 @@ const ARRIVAL_US = 20_000;
 export class AuditReads {
   /** For the keys of this episode. */
   private readonly written: Reads = new Map();
-  private readonly doubted: Reads = new Map();
+  private readonly uncertain: Reads = new Map();
   /** By node: for the keys that were written since it was last asked as a new leader. */
   private readonly unseen: ReadonlyMap<NodeId, Reads>;
   /** The reads that follow a delete. */
@@ -80,8 +80,8 @@ export class AuditReads {
   }
 
   /** Has the key of an update read until after the next crash, because a node may apply it when it reloads its log. */
-  doubt(update: Operation): void {
-    for (const read of this.context.workload.readsOf?.(update) ?? []) remember(this.doubted, read);
+  noteUncertain(update: Operation): void {
+    for (const read of this.context.workload.readsOf?.(update) ?? []) remember(this.uncertain, read);
   }
 
   /**
@@ -93,7 +93,7 @@ export class AuditReads {
     const sample = this.earlier.length > 0 ? [random.pick(this.earlier)] : [];
     const named = new Map([
       ...this.latest(this.written, MOST_KEYS.written),
-      ...this.latest(this.doubted, MOST_KEYS.doubted),
+      ...this.latest(this.uncertain, MOST_KEYS.uncertain),
     ]);
     const reads = [...named.values(), ...sample];
     const shown = await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, reads)));
@@ -131,7 +131,7 @@ export class AuditReads {
     this.written.clear();
     this.readBack.clear();
     if (!hasCrashed) return;
-    this.doubted.clear();
+    this.uncertain.clear();
     this.beforeCrash = this.earlier.length;
   }
 

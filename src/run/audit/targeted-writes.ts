@@ -54,7 +54,7 @@ export class TargetedWrites {
     const { tail } = this;
     let taken = 0;
     const onTaken = (update: Operation): void => {
-      this.reads.doubt(update);
+      this.reads.noteUncertain(update);
       if (++taken === tail) this.context.renewKeys();
     };
     this.tail = 0;

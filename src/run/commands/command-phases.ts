@@ -1,6 +1,6 @@
 import { healedCommand } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
-import { SETTLED_US } from '../../backends/ties/restarts.js';
+import { SETTLED_US } from '../../backends/start-and-volumes/restarts.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
 import { showTime, usFromMs } from '../../core/kernel/units.js';

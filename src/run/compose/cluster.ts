@@ -6,7 +6,7 @@ import { groupBy } from '../../core/kernel/maps.js';
 import { type Member, membersOf } from './members.js';
 import { clusterAmong, mayBeJob, type Part, partsOf } from './parts.js';
 import type { Project } from './project.js';
-import { type Cast, type Machine, tie } from './ties.js';
+import { type Cast, type Machine, toMachines } from './start-and-volumes.js';
 
 /** The containers of a project. */
 export interface ComposedCluster {
@@ -70,12 +70,12 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     return { ...member, part, mayBeJob: part === 'server' && mayBeJob(member, all, project) };
   };
   const others = all.filter((member) => !members.includes(member) && parts.has(member));
-  const tied = tie(
+  const identified = toMachines(
     inOrderOfIds(members).map(asNode),
     others.flatMap((other) => (hindranceOf(other) ? [] : { ...other, part: parts.get(other) as Part })),
     project,
   );
-  const machines = [...tied.members, ...tied.companions];
+  const machines = [...identified.members, ...identified.companions];
   const listed = (linesOf: (machine: Machine) => readonly string[]) =>
     [...new Set(machines.flatMap(linesOf))].map((line) => {
       const concerned = machines.filter((machine) => linesOf(machine).includes(line));
@@ -89,11 +89,11 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const leftOut = [
     ...lacks,
     ...(unset.size > 0 ? [`variables without a value, now empty: ${[...unset].join(', ')}`] : []),
-    ...project.doubts,
+    ...project.warnings,
     ...project.ignored,
     ...listed((machine) => machine.leftOut),
   ];
-  return { ...tied, servers, leftOut, lacks };
+  return { ...identified, servers, leftOut, lacks };
 }
 
 /** Why a container cannot be a companion. */

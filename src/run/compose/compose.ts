@@ -7,7 +7,7 @@ import { defineSystem } from '../../systems/plugin/define-system.js';
 import { startTimeoutOf } from './members.js';
 import { clientPortOf, peerPortsOf, portsBetween } from './ports.js';
 import { type ComposeFlags, runnableSetup, type Setup } from './setup.js';
-import type { Machine } from './ties.js';
+import type { Machine } from './start-and-volumes.js';
 
 /** A field that the compose files decide. It is absent without them, as in `assay list`. */
 function ofSetup<Value>(of: (setup: Setup) => Value): (flags: ComposeFlags) => Value | undefined {
@@ -63,9 +63,9 @@ function nodeOf({ members }: Setup) {
   // A further server without data, such as a gateway, must not cost the cluster its disk faults.
   const hasData = members.every((member) => member.dataFolder || member.part === 'server');
   const dataFolder = hasData ? members.find((member) => member.dataFolder)?.dataFolder : undefined;
-  const perNode = members.map(({ id, image, hostNames, dataFolder: own = dataFolder && DATA_DIR, ties }) => [
+  const perNode = members.map(({ id, image, hostNames, dataFolder: own = dataFolder && DATA_DIR, startAndVolumes }) => [
     id,
-    { image, hostNames, ...(own && { dataFolder: own }), ...ties },
+    { image, hostNames, ...(own && { dataFolder: own }), ...startAndVolumes },
   ]);
   return {
     image: members[0]?.image as NamedImage,
@@ -79,10 +79,16 @@ function nodeOf({ members }: Setup) {
 function companionsOf({ companions }: Setup, callUs: number | undefined) {
   return Object.fromEntries(
     companions.map((machine) => {
-      const { id, image, hostNames, ties } = machine;
+      const { id, image, hostNames, startAndVolumes } = machine;
       return [
         id,
-        { image: image as NamedImage, command: commandOf(machine), hostNames, ...(callUs && { callUs }), ...ties },
+        {
+          image: image as NamedImage,
+          command: commandOf(machine),
+          hostNames,
+          ...(callUs && { callUs }),
+          ...startAndVolumes,
+        },
       ];
     }),
   );
@@ -101,10 +107,10 @@ function commandOf({ command, env, files }: Machine): NodeCommand {
 /** It leaves out the paths of this machine, and the images, which have hashes of their own. */
 function hashOf({ members, companions }: Setup): string {
   const settings = [...members, ...companions].map((machine) => {
-    const { id, hostNames, dataFolder, ties, image } = machine;
-    // Stored hashes lack the other ties, and must stay those of their unchanged files.
-    const { dependsOn, healthCheck, postStart } = ties;
-    const volumes = ties.volumes?.map(({ holdsNoData: _, ...volume }) => volume);
+    const { id, hostNames, dataFolder, startAndVolumes, image } = machine;
+    // Stored hashes lack the other settings, and must stay those of their unchanged files.
+    const { dependsOn, healthCheck, postStart } = startAndVolumes;
+    const volumes = startAndVolumes.volumes?.map(({ holdsNoData: _, ...volume }) => volume);
     return [
       id,
       hostNames,

@@ -31,7 +31,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  * @throws AssayError `bad-file`
  */
 export function readEnvFile(path: string, outer: Variables, isRaw = false): Record<string, string> {
-  const text = readComposeText(path, outer.onDoubt);
+  const text = readComposeText(path, outer.onWarning);
   const values = new Map<string, string>();
   const variables = { ...outer, get: (name: string) => outer.get(name) ?? values.get(name) };
   const endOfLine = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
@@ -43,7 +43,7 @@ export function readEnvFile(path: string, outer: Variables, isRaw = false): Reco
     if (key === undefined || name === undefined) {
       throw new AssayError('bad-file', `${place} sets no variable`, 'Write NAME=value, or begin a comment with #.');
     }
-    if (name.includes('\u00a0')) outer.onDoubt(`the variable in ${place}: its name has a no-break space (U+00A0)`);
+    if (name.includes('\u00a0')) outer.onWarning(`the variable in ${place}: its name has a no-break space (U+00A0)`);
     at += key.length;
     const rest = text.slice(at, endOfLine(at));
     if (separator === undefined) {

@@ -6,7 +6,7 @@ export interface Variables {
   /** Called for a variable that has neither a value nor a default, and so becomes an empty string. */
   onUnset(name: string): void;
   /** Called with anything else that may have been read differently than the user means it. */
-  onDoubt(text: string): void;
+  onWarning(text: string): void;
 }
 
 const NAME = /^[_a-z][_a-z0-9]*/i;

@@ -1,6 +1,6 @@
 import { FOLDER_VARIABLE, LOCAL_VARIABLE } from '../../backends/assertions/sdk-files.js';
-import { whyNotAddress } from '../../backends/ties/addresses.js';
-import { commandOfTest } from '../../backends/ties/health-check.js';
+import { whyNotAddress } from '../../backends/start-and-volumes/addresses.js';
+import { commandOfTest } from '../../backends/start-and-volumes/health-check.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
 import { ignoredOfService, RELIED_ON } from './ignored-keys.js';

@@ -39,7 +39,7 @@ export function projectFiles(places: readonly string[], shell: Variables): Proje
   const [first = ''] = files;
   const override = OVERRIDES.map((name) => join(dirname(first), name)).find(existsSync);
   if (override && places.length === 1 && start === undefined && USUAL_NAMES.includes(basename(first)))
-    shell.onDoubt(`${basename(override)}: to include this file, pass its folder to --compose`);
+    shell.onWarning(`${basename(override)}: to include this file, pass its folder to --compose`);
   return { files, envFiles: envFilesOf([dirname(first), ...(start === undefined ? [] : [start])]) };
 }
 

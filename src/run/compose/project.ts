@@ -27,7 +27,7 @@ export interface Project {
   /** The keys outside `services` that have no effect. */
   readonly ignored: ReadonlySet<string>;
   /** What may have been read differently than the user means it. */
-  readonly doubts: ReadonlySet<string>;
+  readonly warnings: ReadonlySet<string>;
   /** Variables without a value, and those whose value came from the shell. */
   readonly variables: { readonly unset: ReadonlySet<string>; readonly ofShell: ReadonlySet<string> };
   /** By service: required files of `env_file` that do not exist. */
@@ -73,7 +73,7 @@ function fileSchema(folder: string) {
  */
 export function readProject(places: readonly string[], shell: Shell): Project {
   const variables = { unset: new Set<string>(), ofShell: new Set<string>() };
-  const doubts = new Set<string>();
+  const warnings = new Set<string>();
   const ofShell = (folder: string): Variables => ({
     get(name) {
       if (name === 'PWD') return folder;
@@ -81,7 +81,7 @@ export function readProject(places: readonly string[], shell: Shell): Project {
       return shell[name];
     },
     onUnset: (name) => void variables.unset.add(name),
-    onDoubt: (text) => void doubts.add(text),
+    onWarning: (text) => void warnings.add(text),
   });
   const { files, envFiles } = projectFiles(places, ofShell(resolve(places[0] ?? '')));
   const folder = dirname(files[0] as string);
@@ -104,7 +104,7 @@ export function readProject(places: readonly string[], shell: Shell): Project {
       'Name a compose file with the key `services`.',
     );
   }
-  return { ...reader, folder, files: [...files, ...envFiles], variables, doubts };
+  return { ...reader, folder, files: [...files, ...envFiles], variables, warnings };
 }
 
 interface Group {

@@ -10,12 +10,12 @@ const WINDOWS = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”�
  *
  * @throws AssayError `bad-file`
  */
-export function readComposeText(path: string, onDoubt: (text: string) => void): string {
+export function readComposeText(path: string, onWarning: (text: string) => void): string {
   let text = readText(path);
   const bytes = text.includes('\ufffd') ? readFileSync(path) : undefined;
   if (bytes && !isUtf8(bytes)) {
     text = bytes.toString('latin1').replace(/[\x80-\x9f]/g, (sign) => WINDOWS.charAt(sign.charCodeAt(0) - 0x80));
-    onDoubt(`the encoding of ${path}: it is not UTF-8, and was read as Windows-1252`);
+    onWarning(`the encoding of ${path}: it is not UTF-8, and was read as Windows-1252`);
   }
   return text.replace(/\r\n?/g, '\n');
 }

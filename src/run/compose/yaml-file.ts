@@ -33,7 +33,7 @@ function yaml(): typeof import('yaml') {
 export function readYaml(path: string, variables: Variables): YamlDocument[] {
   const { isScalar, LineCounter, parseAllDocuments } = yaml();
   const lineCounter = new LineCounter();
-  const text = readComposeText(path, variables.onDoubt);
+  const text = readComposeText(path, variables.onWarning);
   const documents = parseAllDocuments(text, {
     merge: true,
     intAsBigInt: true,

@@ -39,7 +39,7 @@ export class StoredHistory {
     return events.filter((event): event is CrashEvent => event.kind === 'crash');
   }
 
-  /** A look that tells, at the moment or else at the end, if the replay has taken another course, and since when. */
+  /** A look that tells, at the moment or else at the end, if the replay has had other events, and since when. */
   comparing(onDifference: (sinceUs: Micros) => void): Look {
     const { bytes } = this;
     let offset = 0;

@@ -2,8 +2,8 @@ import type { WorkloadPart } from '../../core/contracts/workload.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { doubtOf } from '../../results/verdict/doubt.js';
 import { leadOf } from '../../results/verdict/findings.js';
+import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
 import { offeredOptions, partsOf } from '../plan/offers.js';
@@ -69,7 +69,7 @@ async function tryWorkload(
   const record = await executeRun(options, { ...environment, store: new ResultsStore(scratch.path), onEvent });
   const unserved = operations.filter((each) => !succeeded.has(each));
   const f = unserved.find((each) => errors.has(each));
-  const isThin = record.verdict === 'valid' ? f !== undefined : doubtOf(record)?.reason === 'thin-evidence';
+  const isThin = record.verdict === 'valid' ? f !== undefined : unknownReasonOf(record)?.reason === 'thin-evidence';
   if (isThin && options.timeLimitMs < LONGER_MS)
     return tryWorkload({ ...options, timeLimitMs: LONGER_MS }, operations, parts, environment);
   if (record.verdict === 'valid' && f === undefined) {

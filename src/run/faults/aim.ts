@@ -60,7 +60,7 @@ const RUN_BEFORE_SHARE = 0.5;
 /** The operations that are added to meet a fault that is no hold. */
 const OPERATIONS_AT_ENTRY = 3;
 
-/** The time that a fault of an episode or a sequence gets to meet a file operation. */
+/** The time that a fault of an episode or a scripted scenario gets to meet a file operation. */
 export const FILE_WAIT_MS = 3000;
 
 /** For `at=any-file`: the time after which any operation will do. */

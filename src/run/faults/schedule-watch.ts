@@ -8,7 +8,7 @@ import { aimAt } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { Landmark, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { findingOf } from '../../results/verdict/failure.js';
-import { Course } from '../record/course.js';
+import { RunEvents } from '../record/run-events.js';
 import { Landmarks } from './landmarks.js';
 import type { Roles } from './roles.js';
 
@@ -22,8 +22,8 @@ interface Strike {
 /** Follows a simulated run of a schedule, to aim its faults and to store what they followed, met and lost. */
 export class ScheduleWatch {
   readonly landmarks = new Landmarks();
-  readonly listeners: Pick<Course, 'onEvent'> & Pick<ClusterOptions, 'onSend' | 'onDiskStep' | 'onDiskLoss'>;
-  private readonly course = new Course();
+  readonly listeners: Pick<RunEvents, 'onEvent'> & Pick<ClusterOptions, 'onSend' | 'onDiskStep' | 'onDiskLoss'>;
+  private readonly runEvents = new RunEvents();
   private readonly strikes = new Map<ScheduledFault, Strike>();
 
   /**
@@ -35,27 +35,28 @@ export class ScheduleWatch {
     private readonly hasGuests: boolean,
     roles?: Roles,
   ) {
-    const { course } = this;
+    const { runEvents } = this;
     const part = (node: NodeId) => roles?.partOf(node) ?? node;
     let isUnderLoad = false;
-    const pass = (timeUs: Micros, event: string) => isUnderLoad && this.landmarks.pass(event, timeUs - course.startUs);
+    const pass = (timeUs: Micros, event: string) =>
+      isUnderLoad && this.landmarks.pass(event, timeUs - runEvents.startUs);
     this.listeners = {
       onEvent: (event) => {
-        course.onEvent(event);
+        runEvents.onEvent(event);
         if (event.kind === 'phase') isUnderLoad = hasGuests && event.phase === 'load';
         if (event.kind === 'ok') pass(event.timeUs, `ok: ${event.f} ${event.key ?? ''}`.trim());
       },
       ...(hasGuests && {
         onSend: (timeUs, { from, to }) => pass(timeUs, `${part(from)}: send to ${part(to)}`),
         onDiskStep: (timeUs, node, step, path) => pass(timeUs, `${part(node)}: ${kindOfStep(step, path)}`),
-        onDiskLoss: course.onDiskLoss,
+        onDiskLoss: runEvents.onDiskLoss,
       }),
     };
   }
 
   /** Call as a fault begins. */
   strike(scheduled: ScheduledFault, fault: Fault, timeUs: Micros): void {
-    const atUs = timeUs - this.course.startUs;
+    const atUs = timeUs - this.runEvents.startUs;
     // A stall draws its point from its time, so it must not move.
     const isTimed = atUs === scheduled.fromUs && !scheduled.at && !stallsThread(fault);
     this.strikes.set(scheduled, { timeUs, fault, after: isTimed ? this.landmarks.before(atUs) : undefined });
@@ -66,17 +67,17 @@ export class ScheduleWatch {
    * violation, or if it has followed the notes of an earlier run.
    */
   annotated(checks: CheckResult[]): Schedule | undefined {
-    const { schedule, strikes, course } = this;
+    const { schedule, strikes, runEvents } = this;
     const finding = schedule.shows && findingOf(checks, schedule.shows);
     if (!finding || schedule.faults.some(({ met, after }) => met ?? after)) return undefined;
     const timesUs = schedule.faults.map((each) => strikes.get(each)?.timeUs ?? Number.POSITIVE_INFINITY);
-    const mets = course.metAt(timesUs, finding.anomaly);
+    const mets = runEvents.metAt(timesUs, finding.anomaly);
     const faults = schedule.faults.map((scheduled, place): ScheduledFault => {
       const [strike, met] = [strikes.get(scheduled), mets[place]];
       if (!strike) return scheduled;
       const { timeUs, fault, after } = strike;
       const lost = nodesOf(scheduled.fault).flatMap((node, at) =>
-        course.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...aimAt(loss) })),
+        runEvents.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...aimAt(loss) })),
       );
       const hasLoss = this.hasGuests && fault.kind === 'power' && !scheduled.lost;
       // The aim stays as it is, because another one may give other events.

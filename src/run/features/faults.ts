@@ -4,10 +4,10 @@ import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Audit } from '../audit/audit.js';
 import { episodeLimit } from '../faults/episode-limit.js';
 import { Episodes } from '../faults/episodes.js';
-import { FaultSequences } from '../faults/fault-sequences.js';
 import { MajorityFirst } from '../faults/majority-first.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
+import { ScenarioPlayer } from '../faults/scenario-player.js';
 import type { ScheduleWatch } from '../faults/schedule-watch.js';
 import type { TwinMeetings } from '../faults/twin-meetings.js';
 import { untilCaughtUp } from '../faults/until-caught-up.js';
@@ -29,7 +29,7 @@ interface Partners extends Holds {
   readonly watch: ScheduleWatch | undefined;
 }
 
-/** Starts the rounds and the sequences of these nemeses. Steps with `after=rounds` also wait for `episodes`. */
+/** Starts the rounds and the scripted scenarios of these nemeses. Steps with `after=rounds` also wait for `episodes`. */
 type Play = (nemeses: readonly PlannedNemesis[], untilUs: Micros, episodes?: Promise<void>) => Promise<unknown>[];
 
 /** Returns the function that starts the run's schedule, or else its nemeses. */
@@ -80,7 +80,7 @@ function addNemeses(
     },
     injector,
   );
-  const sequences = new FaultSequences(
+  const scenarios = new ScenarioPlayer(
     {
       ...context,
       random: random.fork('sequences'),
@@ -101,9 +101,9 @@ function addNemeses(
     injector,
     rounds,
   );
-  run.progress.steps = sequences.progress;
+  run.progress.steps = scenarios.progress;
   run.hooks.add({
-    onOutcome: (operation, answer, invokedUs) => sequences.onOutcome(operation, answer, invokedUs),
+    onOutcome: (operation, answer, invokedUs) => scenarios.onOutcome(operation, answer, invokedUs),
     prolongsLoad: () => majorityFirst !== undefined,
   });
   return (nemeses, untilUs, episodes) => {
@@ -112,7 +112,7 @@ function addNemeses(
     const steps = nemeses.filter(({ after }) => after !== undefined);
     const own = rounds.run(repeating, untilUs);
     const all = episodes ? Promise.all([own, episodes]) : own;
-    return [all, sequences.run(steps, all)];
+    return [all, scenarios.run(steps, all)];
   };
 }
 

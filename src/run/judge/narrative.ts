@@ -1,7 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
-import { hasSequences, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
+import { hasScriptedScenarios, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { describeError, judgesOf, leadOfRun } from '../../results/verdict/findings.js';
 import { worstFirst } from '../../results/verdict/run-verdict.js';
@@ -46,7 +46,7 @@ export function narrate(
 }
 
 function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs: Micros): string {
-  const wanted = `${hasSequences(options) ? 'at least ' : ''}${options.timeLimitMs / 1000} s`;
+  const wanted = `${hasScriptedScenarios(options) ? 'at least ' : ''}${options.timeLimitMs / 1000} s`;
   const length = servedUs < usFromMs(options.timeLimitMs) ? `${formatDuration(servedUs)} instead of ${wanted}` : wanted;
   const total = counts.ok + counts.fail + counts.info;
   const nemeses = faultSources(options, withOptions);

@@ -137,14 +137,14 @@ function canChangeLeader(plan: RunPlan): boolean {
 }
 
 /**
- * The highest rate of operations that the evidence check expects from a run with fault sequences. It is low because
- * sequences spend time waiting for restarts and recovery, and some deliberately overload the cluster.
+ * The highest rate of operations that the evidence check expects from a run with scripted scenarios. It is low because
+ * scenarios spend time waiting for restarts and recovery, and some deliberately overload the cluster.
  */
-const RATE_OF_SEQUENCES = 20;
+const RATE_OF_SCENARIOS = 20;
 
 function demandedRate(plan: RunPlan): number {
   const { rate } = plan.options;
-  return dueNemeses(plan).some(({ after }) => after) ? Math.min(rate, RATE_OF_SEQUENCES) : rate;
+  return dueNemeses(plan).some(({ after }) => after) ? Math.min(rate, RATE_OF_SCENARIOS) : rate;
 }
 
 /** @throws AssayError `plugin` if the workload throws */

@@ -47,12 +47,12 @@ export interface PlannedNemesis {
   /** The function whose entry each round waits for, or the file operation, or `any`, `rare` or `any-file`. */
   readonly at?: { readonly name: string; readonly entry: number | undefined } | undefined;
   /**
-   * For a step in a sequence. `after`: the event that starts its single round. `until`: the event from which the
-   * round's duration is counted.
+   * For a step in a scripted scenario. `after`: the event that starts its single round. `until`: the event from which
+   * the round's duration is counted.
    */
   readonly after?: Exclude<RoundOptions['after'], 'none'> | undefined;
   readonly until?: RoundOptions['until'] | undefined;
-  /** The node that the sequence targets from this step on. Its first target is number 1. */
+  /** The node that the scripted scenario targets from this step on. Its first target is number 1. */
   readonly victim?: number | undefined;
   /** Whether its first round comes before the run's first operation. */
   readonly beginsAtOnce?: true | undefined;
@@ -194,7 +194,7 @@ function requireEnding(nemesis: Nemesis, options: PlannedNemesis['options'], { e
   throw new AssayError('bad-option', message, 'Leave out "episode".');
 }
 
-/** @throws AssayError `bad-option` for options of a sequence that do not go together */
+/** @throws AssayError `bad-option` for options of a scripted scenario that do not go together */
 function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timing: Timing): void {
   const owner = `nemesis ${nemesis.name}`;
   if (timing.after === undefined) {

@@ -3,7 +3,7 @@ import { LEADER_WORDS, wordsOf } from '../../core/contracts/node-words.js';
 import type { Phase } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { hasSequences } from '../../results/store/run-record.js';
+import { hasScriptedScenarios } from '../../results/store/run-record.js';
 import type { RunPlan } from '../plan/plan-run.js';
 
 /** State of a run, reported a few times a second. */
@@ -16,8 +16,8 @@ export interface Progress {
   /** Planned length of the load phase. It grows while clients wait for a twin. */
   readonly totalUs: Micros;
   /**
-   * For a run with sequences or episodes: how many steps or episodes have begun. The load of such a run lasts until all steps
-   * are done.
+   * For a run with scripted scenarios or episodes: how many steps or episodes have begun. The load of such a run lasts
+   * until all steps are done.
    */
   readonly steps?: { readonly begun: number; readonly of: number };
   readonly ok: number;
@@ -81,12 +81,12 @@ export class ProgressReporter {
     const { ok, fail, info } = this.counts;
     const leader = this.testbed?.leader();
     const elapsedUs = this.testbed?.elapsedUs() ?? 0;
-    const steps = hasSequences(options) ? this.steps : undefined;
+    const steps = hasScriptedScenarios(options) ? this.steps : undefined;
     const limitUs = usFromMs(options.timeLimitMs) + this.waitedUs();
     this.onProgress({
       ...this.step,
       elapsedUs,
-      totalUs: Math.max(limitUs, hasSequences(options) ? elapsedUs : 0),
+      totalUs: Math.max(limitUs, hasScriptedScenarios(options) ? elapsedUs : 0),
       ...(steps && { steps }),
       ok,
       fail,

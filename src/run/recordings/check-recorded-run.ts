@@ -84,7 +84,7 @@ export async function checkRecordedRun(
     hasLastPhase || cut
       ? liveness.conclude(judged, cut !== undefined)
       : judged.map((check) => violationAfterHistory(record, check) ?? check);
-  // The history does not tell why the run could not hear all assertions, so a stored doubt stands.
+  // The history does not tell why the run could not hear all assertions, so a stored unknown verdict stands.
   const asserted = assertions.conclude();
   const stands = record.checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict !== 'valid');
   if (!stands && (assertions.hasViolation() || asserted.marked)) checks.push(asserted);

@@ -165,8 +165,8 @@ export class MaelstromExchange implements Exchange {
   conclude(): CheckResult[] {
     const { violations, traitors } = this;
     const protocol = traitors.excusedIn(violations.conclude(this.lines), violations.excused);
-    const doubt = this.fit.doubt();
-    const facts = { ...protocol.facts, ...(doubt && { [LIKELY_CAUSE]: doubt }) };
+    const mismatch = this.fit.mismatch();
+    const facts = { ...protocol.facts, ...(mismatch && { [LIKELY_CAUSE]: mismatch }) };
     const others = this.allObservers.flatMap((observer) => {
       const result = observer.conclude?.();
       return result && this.judges.includes(observer) ? traitors.stoppedIn(result) : (result ?? []);

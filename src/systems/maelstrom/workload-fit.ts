@@ -34,7 +34,7 @@ export class WorkloadFit {
   }
 
   /** A warning text if the program may have been written for another workload. */
-  doubt(): string | undefined {
+  mismatch(): string | undefined {
     const isUnanswered = this.firstUs !== undefined && this.understood.size === 0;
     const what = this.refusal() ?? (isUnanswered ? 'answered no request as the workload expects' : undefined);
     return what && `The nodes ${what}. ${this.wayOut()}`;

@@ -197,10 +197,10 @@ function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker
     inOrder,
     mapping: mappingOf(protocol, nodes),
     isOwn: true,
-    doubts(consumed, { unread, sent, nodes: followed }) {
+    unknownReasons(consumed, { unread, sent, nodes: followed }) {
       if (unread > 0) {
         const needs = 'A Send needs `to`, a Receive needs `from`, and both need a `message` with a `type`.';
-        return { doubt: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
+        return { unknownReason: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
       }
       // Look for a sender that certainly left steps unrecorded. Other gaps are normal: traces that arrive independently
       // may each lack their end, and a restarted node may have lost part of its trace.
@@ -211,7 +211,7 @@ function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker
       if (sender === undefined) return {};
       const since = sender.eventNumber === 0 ? '' : ` after its event ${sender.eventNumber}`;
       return {
-        doubt: `${nodes[sender.self]} sent messages but recorded nothing${since}, so the trace (${consumed}) is incomplete.`,
+        unknownReason: `${nodes[sender.self]} sent messages but recorded nothing${since}, so the trace (${consumed}) is incomplete.`,
       };
     },
   });

@@ -95,10 +95,10 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
     const partial = { ...checked, ...markedIn([checked, allMarked({ anomalies }, 'unrecorded')]) };
     const [refused] = anomalies;
     if (refused === undefined || partial.verdict === 'invalid') return partial;
-    const doubt = `Possible violation of ${refused.kind}: ${refused.title}. The trace does not prove it, because ${lack}. If the nodes record everything, set \`complete: true\` in \`specification\`.`;
+    const warning = `Possible violation of ${refused.kind}: ${refused.title}. The trace does not prove it, because ${lack}. If the nodes record everything, set \`complete: true\` in \`specification\`.`;
     return partial.verdict === 'valid'
-      ? { ...partial, summary: `${doubt} ${partial.summary}`, caveat: 'warning' }
-      : { ...partial, summary: doubt };
+      ? { ...partial, summary: `${warning} ${partial.summary}`, caveat: 'warning' }
+      : { ...partial, summary: warning };
   }
   return {
     name,

@@ -30,7 +30,7 @@ export function untilTreason(checker: Checker): Checker {
       const sinceUs = timeline.firstTraitorUs;
       if (sinceUs === Number.POSITIVE_INFINITY || result.verdict === 'invalid') return result;
       const { reason, ...rest } = result;
-      // An early traitor explains that there are few steps. Any other doubt stays.
+      // An early traitor explains that there are few steps. Any other reason stays.
       const isThin = reason === 'thin-evidence' || (!hasServed && reason !== 'harness');
       if (result.verdict === 'unknown' && !isThin) return result;
       return {

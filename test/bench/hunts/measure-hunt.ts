@@ -71,6 +71,6 @@ export async function measureHunt(
 /** "12 runs, 1 unknown, no violation", and a line for each reason why runs were unknown. */
 export function describeHunt({ record: { tally = [], failures = [] } }: MeasuredHunt): string {
   const unknown = runsIn(tally, ({ verdict }) => verdict === 'unknown');
-  const doubts = tally.flatMap(({ runs, first }) => (first ? `\n  ${runs} as ${first.title}: ${first.summary}` : []));
-  return `${runsIn(tally)} runs, ${unknown} unknown, ${failures.map(({ rule }) => rule).join(' ') || 'no violation'}${doubts.join('')}`;
+  const reasons = tally.flatMap(({ runs, first }) => (first ? `\n  ${runs} as ${first.title}: ${first.summary}` : []));
+  return `${runsIn(tally)} runs, ${unknown} unknown, ${failures.map(({ rule }) => rule).join(' ') || 'no violation'}${reasons.join('')}`;
 }

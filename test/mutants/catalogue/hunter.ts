@@ -118,10 +118,12 @@ export class Hunter {
     const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
     const families = FAMILIES.filter(({ name }) => !withoutFamilies.includes(name));
     const { setting } = search;
-    const quarry = { ...setting, system, systemOptions: { ...setting?.systemOptions, ...options }, seed, traces };
+    const givenOptions = { ...setting, system, systemOptions: { ...setting?.systemOptions, ...options }, seed, traces };
     // A hunt of guests measures them first, outside the pool.
     const watch = setInterval(() => cpuSeconds() > beganS + budgetS && effort.runs === 0 && stop.abort(), 1000);
-    await withStore((store) => hunt(quarry, { ...environment, store }, families)).finally(() => clearInterval(watch));
+    await withStore((store) => hunt(givenOptions, { ...environment, store }, families)).finally(() =>
+      clearInterval(watch),
+    );
     return effort;
   }
 

@@ -97,12 +97,12 @@ describe('the evidence of a run notices', () => {
     ['a clock that does not jump', 'clock:kind=jump', idle(NodeClock, 'jumpWall'), NO_EFFECT],
     ['a clock that keeps its rate', 'clock:kind=rate', idle(NodeClock, 'setRate'), NO_EFFECT],
     ['a traitor that stays honest', 'byzantine:behaviour=wrong-digest,nodes=n2', idle(SimNode, 'turn'), NO_EFFECT],
-  ])('%s', async (_, nemesis, mutate, doubt) => {
+  ])('%s', async (_, nemesis, mutate, reason) => {
     const correct = await runUnder(nemesis);
     expect(correct.verdict, correct.narrative.join(' ')).toBe('valid');
     mutate();
     const { verdict, checks, narrative } = await runUnder(nemesis);
-    expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toMatch(doubt);
+    expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toMatch(reason);
     // Unknown and not invalid, because the harness is broken, not the system.
     expect(verdict, narrative.join(' ')).toBe('unknown');
   });

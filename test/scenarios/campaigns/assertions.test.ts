@@ -72,8 +72,13 @@ describe('a hunt by episodes', () => {
     };
     const catalogue = withImaginaryServers(await loadCatalogue('.'));
     const given: Partial<SearchEnvironment> = { catalogue, pool: imaginaryPool(1, () => 'valid', more), runs: 14 };
-    const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', workload: { name: 'register', options: {} } };
-    await hunt({ ...quarry, nodes: 3, seed: 1 }, await smallEnvironment(given)).finally(() => vi.unstubAllEnvs());
+    const givenOptions = {
+      system: 'etcd',
+      systemOptions: {},
+      backend: 'sim',
+      workload: { name: 'register', options: {} },
+    };
+    await hunt({ ...givenOptions, nodes: 3, seed: 1 }, await smallEnvironment(given)).finally(() => vi.unstubAllEnvs());
     const episode = (run: RunOptions | undefined, number: number) =>
       JSON.stringify(
         run?.nemeses.filter((each) => episodeOf(each) === number),

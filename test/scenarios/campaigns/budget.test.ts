@@ -98,7 +98,7 @@ describe('with slow guests', () => {
 
   inTurn(it)('a hunt makes shorter runs than without a budget, and so more of them', async () => {
     const { clock, runs, environment } = await slowNodes(10);
-    // With a table of its own, a hunt plays no classics, the first of which is short already.
+    // With a table of its own, a hunt plays no standard scenarios, the first of which is short already.
     const families = [...FAMILIES];
     const { record } = await hunt(GUESTS, environment, families);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);

@@ -17,10 +17,17 @@ import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const systemOptions = { bin: PYTHON_RAFT, args: '--election-ms 300 --bug majority-of-three' };
-const QUARRY = { system: 'maelstrom', backend: 'sim', systemOptions, nodes: 5, seed: 1 };
+const GIVEN_OPTIONS = { system: 'maelstrom', backend: 'sim', systemOptions, nodes: 5, seed: 1 };
 
 /** A run without faults. A leader that commits with two of five nodes then breaks a rule, but loses no data. */
-const CALM = runOptions({ ...QUARRY, workload: 'lin-kv', nemeses: [], timeLimitMs: 2000, rate: 15, concurrency: 10 });
+const CALM = runOptions({
+  ...GIVEN_OPTIONS,
+  workload: 'lin-kv',
+  nemeses: [],
+  timeLimitMs: 2000,
+  rate: 15,
+  concurrency: 10,
+});
 
 inTurn(describe.skipIf(await lacksSupervisor()))('with a Raft in Python', () => {
   it('a hunt goes on from the step at which a checker warned', async () => {
@@ -40,7 +47,7 @@ inTurn(describe.skipIf(await lacksSupervisor()))('with a Raft in Python', () => 
           ),
       },
     });
-    await hunt(QUARRY, environment);
+    await hunt(GIVEN_OPTIONS, environment);
     const [calm, continued] = runs as [RunSummary, RunSummary];
     expect(calm.verdict).not.toBe('invalid');
     expect(continued.title).toBe('run 1, continuation 1');
@@ -68,7 +75,7 @@ inTurn(it)(
       },
     );
     const environment = await smallEnvironment({ catalogue, pool, runs: 9, onCounted: (_, run) => runs.push(run) });
-    await hunt({ ...QUARRY, systemOptions: { bin: DURABLE_RAFT }, nodes: 3 }, environment);
+    await hunt({ ...GIVEN_OPTIONS, systemOptions: { bin: DURABLE_RAFT }, nodes: 3 }, environment);
     const turn = (run: number, length: number) => [
       `run ${run}`,
       ...Array.from({ length }, (_, place) => `run ${run}, continuation ${place + 1}`),

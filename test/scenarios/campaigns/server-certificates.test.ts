@@ -105,7 +105,7 @@ describe('a certification of a server in the simulator', () => {
       expect(read('txt')).toMatch(RegExp(`${name}: \\d+ episodes`));
   });
 
-  inTurn(it)('meets each classic, kind of fault and workload before it repeats any', async () => {
+  inTurn(it)('meets each standard scenario, kind of fault and workload before it repeats any', async () => {
     const { record, requests } = await certified({}, { onlyWorkload: undefined, variedRuns: undefined });
     expect(record.plan?.needs?.episodes).toBe(EPISODE_NEEDS.quick.episodes);
     const titles = requests.map(({ title }) => title);
@@ -137,7 +137,7 @@ describe('a certification of a server in the simulator', () => {
     expect(['unreadable', 'jump', 'duplicate'].filter(waits)).toEqual(['unreadable']);
   });
 
-  inTurn(it)('counts no inconclusive run as evidence, and plays its classics again', async () => {
+  inTurn(it)('counts no inconclusive run as evidence, and plays its standard scenarios again', async () => {
     const { record } = await certified({ decide: ({ number }) => (number === 2 ? 'thin-evidence' : 'valid') });
     expect(record.verdict).toBe('valid');
     expect(episodesOf(record)).toBeGreaterThanOrEqual(40);
@@ -221,7 +221,7 @@ describe('a certification of a server in the simulator', () => {
     },
   );
 
-  it('names a classic that found no moment for its fault, also after it is resumed', async () => {
+  it('names a standard scenario that found no moment for its fault, also after it is resumed', async () => {
     const first = await certified({ idles: 'stall', starves: 'loss' }, { variedRuns: 0 });
     const { environment } = await imagining({ store: first.environment.store });
     const { record } = await resumeCampaign(first.record.id, environment);
@@ -229,7 +229,7 @@ describe('a certification of a server in the simulator', () => {
     expect(record.leftOut).toContain('held threads (its episode found no moment for the fault)');
   });
 
-  it('needs no classic for leaders once it has measured that there are none', async () => {
+  it('needs no standard scenario for leaders once it has measured that there are none', async () => {
     const { record } = await certified(
       {
         decide: ({ number }) => (number === 2 ? 'thin-evidence' : 'valid'),
@@ -309,7 +309,7 @@ describe('a certification of a server in the simulator', () => {
     expect(campaignJunit(record)).toMatch(/what the profile requires"[^>]*><system-out>/);
   });
 
-  it("plays the classics that another shard's inconclusive run has left", async () => {
+  it("plays the standard scenarios that another shard's inconclusive run has left", async () => {
     const decide = ({ number }: RunRequest): Ending => (number === 2 ? 'thin-evidence' : 'valid');
     const first = await certified({ decide, shard: { index: 1, of: 2 } }, { variedRuns: 0 });
     const { store } = first.environment;

@@ -29,7 +29,7 @@ type Server = readonly [Omit<SearchOptions, 'seed'>, Catalogue];
 const IMAGINARY: Server = [ETCD, withImaginaryServers(await loadCatalogue('.'))];
 
 /** Hunts with fake runs on four threads. */
-async function hunted([quarry, catalogue]: Server, seed: number, more: Partial<CampaignEnvironment> = {}) {
+async function hunted([givenOptions, catalogue]: Server, seed: number, more: Partial<CampaignEnvironment> = {}) {
   const requests: RunRequest[] = [];
   const real = imaginaryPool(
     4,
@@ -41,7 +41,7 @@ async function hunted([quarry, catalogue]: Server, seed: number, more: Partial<C
     return real.perform(request, given);
   };
   const { record } = await hunt(
-    { ...quarry, nodes: 3, seed },
+    { ...givenOptions, nodes: 3, seed },
     await smallEnvironment({ catalogue, pool: { ...real, perform }, runs: 4, ...more }),
   );
   return { record, requests, runs: requests.flatMap(({ number, options }) => (number ? [options] : [])) };
@@ -74,12 +74,12 @@ describe('a hunt of a server in the simulator', () => {
   inTurn(it)('avoids only the place of a failure that has one', async () => {
     const place = 'undone:rename:/db';
     const counts = { times: 3, triggers: [{ name: 'restart', near: 3, closest: 3 }], places: [place] };
-    const sightings = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] }];
+    const failureOccurrences = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] }];
     const fails = ({ options }: RunRequest) => !options.avoids?.includes(place);
     const pool = imaginaryPool(
       1,
       (_, request) => (fails(request) ? CRASH : 'valid'),
-      (_, request) => ({ calibration: PACE, ...(fails(request) && { sightings }) }),
+      (_, request) => ({ calibration: PACE, ...(fails(request) && { failureOccurrences }) }),
     );
     const { record } = await hunted(IMAGINARY, 1, { pool, runs: 8 });
     expect(Object.keys(record.hunt?.avoided ?? {})).toEqual([place]);
@@ -91,14 +91,14 @@ describe('a hunt of a server in the simulator', () => {
     const restarts = ({ options }: RunRequest) =>
       options.nemeses.some(({ name }) => name === 'kill' || name === 'power');
     const counts = { times: 1, triggers: [{ name: 'restart', near: 1, closest: 1 }] };
-    const sightings = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] }];
+    const failureOccurrences = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] }];
     const pool = imaginaryPool(
       1,
       (_, request) => (restarts(request) ? CRASH : 'valid'),
       (_, request) => {
         expect(episodesIn(request.options)).toBeGreaterThan(0);
         if (restarts(request)) numbers.push(request.number ?? 0);
-        const seen = request.known ? { known: [0], knownCounts: [counts] } : { sightings };
+        const seen = request.known ? { known: [0], knownCounts: [counts] } : { failureOccurrences };
         return { calibration: PACE, ...(restarts(request) && seen) };
       },
     );
@@ -108,7 +108,7 @@ describe('a hunt of a server in the simulator', () => {
   }
 
   inTurn(it)(
-    'keeps the trigger of a known failure in the runs of the classics, and then in every second run',
+    'keeps the trigger of a known failure in the runs of the standard scenarios, and then in every second run',
     async () => {
       const failures = [{ ...CRASH, with: ['restart' as const], reason: 'old' }];
       const numbers = await runsWithRestarts({ runs: 6, known: { file: 'known.json', failures } });

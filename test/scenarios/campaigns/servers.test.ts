@@ -137,7 +137,7 @@ describe('a certification of servers', () => {
         spans.flatMap((one) => spans.filter((other) => meet(one, other)).map(({ kind }) => `${one.kind} ${kind}`)),
       );
       const kinds = faults[0]?.kinds ?? [];
-      // Leave out cuts and slow disks here: the classic sequences combine them with the faults that take a node down.
+      // Leave out cuts and slow disks here: the standard scenarios combine them with the faults that take a node down.
       const others = kinds.filter((kind) => kind !== 'cut' && kind !== 'disk-slow');
       expect(others.length).toBeGreaterThan(11);
       expect(
@@ -154,7 +154,7 @@ describe('a certification of servers', () => {
       expect(hitsLeader.join('')).toMatch(/^(L-{0,3})+$/);
       expect(verdict).toBe('valid');
 
-      const classic = steps[1]?.options.nemeses
+      const scenario = steps[1]?.options.nemeses
         .map(({ name, options }) => `${name}:${options.kind ?? options.target ?? ''}`)
         .join(' ');
       for (const first of [
@@ -166,9 +166,9 @@ describe('a certification of servers', () => {
         'disk:bit-flip',
         'membership:',
       ]) {
-        expect(classic).toContain(`${first === 'pause:leader' ? '' : 'disk:slow '}${first} partition:`);
+        expect(scenario).toContain(`${first === 'pause:leader' ? '' : 'disk:slow '}${first} partition:`);
       }
-      expect(classic).toContain('partition: partition: partition: kill:one kill:majority power:all');
+      expect(scenario).toContain('partition: partition: partition: kill:one kill:majority power:all');
     },
   );
 });

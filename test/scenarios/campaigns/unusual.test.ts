@@ -28,8 +28,14 @@ describe.skipIf(await lacksSupervisor())('a hunt of a Linux program', () => {
     const bin = join(folder, 'forgets');
     const environment = await smallEnvironment({ catalogue: await loadCatalogue(NATIVE_GUESTS) });
     const { store, catalogue, signal } = environment;
-    const quarry = { system: 'races', systemOptions: { bin }, backend: 'sim', nodes: 1, seed: 1 };
-    const options = runOptions({ ...quarry, nemeses: [], workloadOptions: { keys: '8' }, timeLimitMs: 900, rate: 200 });
+    const givenOptions = { system: 'races', systemOptions: { bin }, backend: 'sim', nodes: 1, seed: 1 };
+    const options = runOptions({
+      ...givenOptions,
+      nemeses: [],
+      workloadOptions: { keys: '8' },
+      timeLimitMs: 900,
+      rate: 200,
+    });
     // One short run on this thread, in place of those that a hunt draws.
     const strategy: Strategy = {
       rules: HUNT_RULES,
@@ -44,7 +50,7 @@ describe.skipIf(await lacksSupervisor())('a hunt of a Linux program', () => {
       const args = ['-g', '-pthread', `-DFORGETS=${index - 1}`, 'forgets.c'];
       await compileTo(bin, { compiler: 'cc', args, folder: 'native/forgets' });
       const own = { ...environment, shard: { index, of: 2 }, pool: new RunPool(0, catalogue) };
-      const frame = { ...searchFrame('hunt', quarry, [], own), hunt: { reached: [], leads: [], lastRun: 0 } };
+      const frame = { ...searchFrame('hunt', givenOptions, [], own), hunt: { reached: [], leads: [], lastRun: 0 } };
       const begun = createCampaign(store, frame);
       return (await runCampaign(begun.folder, begun.record, strategy, own)).record;
     };

@@ -11,7 +11,11 @@ inTurn(it.skipIf(cannotRun))('aws-lc gives random bytes, which the seed decides'
   const file = await buildRelease({ folder: 'test/guests/rust/entropy', package: 'aws-lc-rs', release: '1.20.0' });
   const program = await loadGuest({ file, args: [] });
   const first = await outcomeOf(program, 1);
-  expect(first).toMatchObject({ log: [expect.stringMatching(/^[\da-f]{32}$/)], end: { exitCode: 0 }, doubts: [] });
+  expect(first).toMatchObject({
+    log: [expect.stringMatching(/^[\da-f]{32}$/)],
+    end: { exitCode: 0 },
+    replayWarnings: [],
+  });
   expect((await outcomeOf(program, 1)).log).toEqual(first.log);
   expect((await outcomeOf(program, 2)).log).not.toEqual(first.log);
 });

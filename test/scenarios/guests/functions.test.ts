@@ -220,10 +220,13 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
   });
 
   inTurn(it)('a hunt holds threads, and tells what never ran', async () => {
-    const quarry = { system: 'races', systemOptions: { bin }, seed: 1 };
+    const givenOptions = { system: 'races', systemOptions: { bin }, seed: 1 };
     const runs: RunSummary[] = [];
     const environment = await smallEnvironment({ catalogue, runs: 2 });
-    const { record, folder: results } = await hunt(quarry, { ...environment, onCounted: (_, run) => runs.push(run) });
+    const { record, folder: results } = await hunt(givenOptions, {
+      ...environment,
+      onCounted: (_, run) => runs.push(run),
+    });
     const read = (name: string) => readFileSync(join(results, name), 'utf8');
     expect(record.failures ?? []).toEqual([]);
     const holding = runs.find(({ options }) => options.nemeses.some((each) => each.options.at === 'own-code'));

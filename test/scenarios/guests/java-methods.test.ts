@@ -58,7 +58,7 @@ async function simulated(program: GuestProgram, processors = 1) {
   guests.equipment = { processors };
   await guests.play(() => guests.start(guests.n1, program, 10_000)).finally(() => guests.n1.stop());
   const all = guests.sight?.all().filter((each) => each.package === 'tour') ?? [];
-  return { all, log: takeLog(guests.n1), doubts: [...guests.n1.caveats.doubts] };
+  return { all, log: takeLog(guests.n1), replayWarnings: [...guests.n1.caveats.replayWarnings] };
 }
 
 function runOf(script: string, race: string, at: string): RunOptions {
@@ -115,9 +115,9 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
   inTurn(it).each(javas())('work as before on %s, and are listed as JaCoCo lists them', async (java) => {
     // The JIT logs each method that it gives up because of its monitors.
     const args = ['-Xverify:remote', '-Xbatch', '-Xlog:monitormismatch', '-cp', classes, 'tour.Tour'];
-    const { all, log, doubts } = await simulated(await loadNative({ file: java, args }));
+    const { all, log, replayWarnings } = await simulated(await loadNative({ file: java, args }));
     const expected = (await execa(java, args)).stdout.split('\n');
-    expect([log.slice(0, expected.length), doubts]).toEqual([expected, []]);
+    expect([log.slice(0, expected.length), replayWarnings]).toEqual([expected, []]);
     const rows = all.flatMap(({ name, firstUs, isListed }) =>
       isListed ? `${withoutParameters(name)} ${firstUs !== undefined}\n` : [],
     );
@@ -137,7 +137,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
     });
     const first = await simulated(program, 4);
     expect(first.log.join()).toMatch(/Using G1.*leads true.*Thread finished/);
-    expect(first.doubts).toEqual([]);
+    expect(first.replayWarnings).toEqual([]);
     expect(await simulated(program, 4)).toEqual(first);
   });
 

@@ -316,7 +316,7 @@ describe("a user's steps with built-in names", () => {
       'n2 sent messages but recorded nothing after its event 1',
       { name: 'Receive', from: 'n2', message: { type: 'Pay' } },
     ],
-  ])('are not valid if %s', async (_, doubt, step) => {
+  ])('are not valid if %s', async (_, unknownReason, step) => {
     const steps = [{ name: 'Start', node: 'n2' }, step];
     const system = defineSystem({ ...smallRaft, specification: counting([{ name: 'Start' }]) });
     const [checker] = system.traceCheckers({
@@ -325,7 +325,10 @@ describe("a user's steps with built-in names", () => {
       inOrder: true,
     });
     for (const each of steps) checker?.observe({ kind: 'trace', timeUs: 1, node: 'n1', ...each } as never);
-    expect(await checker?.conclude(0)).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining(doubt) });
+    expect(await checker?.conclude(0)).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining(unknownReason),
+    });
   });
 
   it('are told in the words of their rules, the last 40 of them', () => {

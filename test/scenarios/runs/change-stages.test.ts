@@ -41,7 +41,7 @@ describe('a change of the members that stays at a stage', () => {
     expect(record.checks.find(({ checker }) => checker === 'steady-service')?.facts.judgedMs).toBeGreaterThan(3000);
   });
 
-  it.each([1, 2])('hits the node that an earlier step of its sequence has cut off (seed %i)', async (seed) => {
+  it.each([1, 2])('hits the node that an earlier step of its scripted scenario has cut off (seed %i)', async (seed) => {
     const events: RunEvent[] = [];
     const steps =
       'partition:shape=isolate-one,after=calm,duration=2s,membership:change=learner,after=fault,interval=1s';

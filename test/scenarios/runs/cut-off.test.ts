@@ -3,8 +3,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
-import { doubtOf } from '../../../src/results/verdict/doubt.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { unknownReasonOf } from '../../../src/results/verdict/unknown-reason.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import type { RunLimits } from '../../../src/run/cut-off.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -67,7 +67,7 @@ describe('a run that is cut off', () => {
           cutOff: { reason: 'events', events: mostEvents },
         });
         expect(record.error).toBeUndefined();
-        expect(doubtOf(record)?.reason).toBe('cut-off');
+        expect(unknownReasonOf(record)?.reason).toBe('cut-off');
         expect(record.checks.find(({ checker }) => checker === 'availability')?.summary).toContain('was cut off');
       }
     },
@@ -112,7 +112,7 @@ describe('a run that is cut off', () => {
         { catalogue: { ...catalogue, workloads: new Map([['register', mine]]) } },
       );
     };
-    expect(doubtOf(await judged(false))?.summary).toContain(
+    expect(unknownReasonOf(await judged(false))?.summary).toContain(
       'they declare no `class`: mine. The run was cut off, so this finding is not confirmed: A write is missing.',
     );
     expect((await judged(true)).verdict).toBe('invalid');

@@ -11,7 +11,7 @@ import { messageOf } from '../../../src/core/kernel/errors.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import { failuresSection } from '../../../src/results/report/campaign/failures-section.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
-import { hasSequences } from '../../../src/results/store/run-record.js';
+import { hasScriptedScenarios } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
@@ -69,7 +69,7 @@ describe('a hunt in real time', () => {
     expect(runs).toEqual([]);
   });
 
-  inTurn(it)('measures the servers first, and draws sequences and limits that suit them', async () => {
+  inTurn(it)('measures the servers first, and draws scripted scenarios and limits that suit them', async () => {
     const limitsMs: (number | undefined)[] = [];
     const start: Backend['start'] = (options) => {
       limitsMs.push(options.startTimeoutMs);
@@ -92,7 +92,7 @@ describe('a hunt in real time', () => {
     const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, backend: 'other' }, catalogueWith());
     drawer.target.calibrate({ rate: 300 });
     const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
-    expect(runs.filter(hasSequences).length).toBeGreaterThan(3);
+    expect(runs.filter(hasScriptedScenarios).length).toBeGreaterThan(3);
     expect(Math.max(...runs.map(({ rate }) => rate))).toBe(2000);
     expect(runs.every(({ nodeClients }) => nodeClients === 6)).toBe(true);
   });

@@ -67,7 +67,7 @@ it('the schedule of such a run gives the same answers', async () => {
   expect(answers(again.events)).toEqual(answers(whole.events));
 });
 
-it('a sequence ends and says so if no node without a fault leads', async () => {
+it('a scripted scenario ends and says so if no node without a fault leads', async () => {
   const all = { name: 'partition', options: { ...STEP, shape: 'tie' } };
   const { events } = await played(run([[all, CUT]], { operationTimeoutMs: 1000 }));
   expect(faultsIn(events)).toHaveLength(2);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { compareCourse } from '../../../src/campaign/changed/decisive-moment.js';
+import { compareEvents } from '../../../src/campaign/changed/triggering-situation.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
@@ -11,7 +11,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
-import { Course } from '../../../src/run/record/course.js';
+import { RunEvents } from '../../../src/run/record/run-events.js';
 import { inTurn } from '../../support/turns.js';
 import { copied } from '../../unit/results/report/sample-twins.js';
 
@@ -81,11 +81,11 @@ inTurn(it)(
   },
 );
 
-it("a replay's decisive moment names the twin", () => {
-  const course = new Course();
-  for (const event of copied(2, 6, { against: ['n2'] })) course.onEvent(event);
-  const steps = course.injections.map(({ fault }) => ({ fromUs: 2e6, fault, met: {} }));
-  expect(compareCourse(steps, course)?.how).toContain('n1: twin n1′ for n2');
+it("a replay's triggering situation names the twin", () => {
+  const runEvents = new RunEvents();
+  for (const event of copied(2, 6, { against: ['n2'] })) runEvents.onEvent(event);
+  const steps = runEvents.injections.map(({ fault }) => ({ fromUs: 2e6, fault, met: {} }));
+  expect(compareEvents(steps, runEvents)?.how).toContain('n1: twin n1′ for n2');
 });
 
 it('a schedule lasts as long as a run whose clients waited for a twin, also if another traitor was down then', () => {

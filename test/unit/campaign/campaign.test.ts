@@ -90,7 +90,7 @@ function outcomeOf({ verdict, finished, evidence, failures, hunt: state, explora
     counts: [byVerdict(tally), byReason(tally)],
     runs: [titles(record.runs), titles(record.varied), titles(record.replaced)],
     failures: failures?.map(({ rule, runs }) => `${rule} in ${runs}`).sort(),
-    // When the classics were completed is real time, and no shard completes them alone.
+    // When the standard scenarios were completed is real time, and no shard completes them alone.
     hunt: state && {
       ...state,
       reached: state.reached.toSorted(),
@@ -304,7 +304,7 @@ it.each([
   ['node-not-back', 0],
   ['undecided', 0],
   ['harness', 0],
-] as const)('in the simulator, a certification repeats a run whose doubt is %s %i times', async (reason, times) => {
+] as const)('in the simulator, a certification repeats a run that is unknown as %s %i times', async (reason, times) => {
   let runs = 0;
   const { record } = await certify(
     SMALL,

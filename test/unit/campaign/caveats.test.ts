@@ -39,13 +39,13 @@ it.each([
   expect(countMarked([excusing(one, other)])).toMatchObject([{ message, times: 2, runs: 1 }]);
 });
 
-it('a doubted finding that its summary tells is not told again', () => {
-  const doubted = {
+it('an inconclusive finding that its summary tells is not told again', () => {
+  const inconclusive = {
     ...excusing('torn', 'full'),
     verdict: 'unknown',
     summary: 'It was cut off: db-a said torn.',
   } as const;
-  expect(describeMarked(doubted)).toEqual([expect.stringContaining('db-a said full')]);
+  expect(describeMarked(inconclusive)).toEqual([expect.stringContaining('db-a said full')]);
 });
 
 describe('a hunt', () => {

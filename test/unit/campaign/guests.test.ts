@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import { requireFaultNames } from '../../../src/campaign/drawing/left-out.js';
-import type { Quarry } from '../../../src/campaign/drawing/target.js';
+import type { GivenOptions } from '../../../src/campaign/drawing/target.js';
 import { kindOfLine } from '../../../src/core/history/signs.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -15,7 +15,7 @@ import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
-async function drawn(given: object, electionMs = 700, chosen: Partial<Quarry> = {}): Promise<RunOptions[]> {
+async function drawn(given: object, electionMs = 700, chosen: Partial<GivenOptions> = {}): Promise<RunOptions[]> {
   const systemOptions = { bin: DURABLE_RAFT, ...given };
   const drawer = new RunDrawer({ system: 'maelstrom', backend: 'sim', systemOptions, ...chosen }, catalogue);
   drawer.target.adapt({ electionMs, answerMs: 20 });
@@ -52,7 +52,7 @@ describe('a hunt of guests', () => {
   inTurn(it)(
     'draws no nemesis, fault or damage that is left out, and all that POSIX allows only on request',
     async () => {
-      const asked = async (chosen: Partial<Quarry>) => {
+      const asked = async (chosen: Partial<GivenOptions>) => {
         const plans = await Promise.all(
           (await drawn({ durable: true }, 150, chosen)).map((run) => planRun(run, catalogue)),
         );

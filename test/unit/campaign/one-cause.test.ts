@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readingOf, sightingsIn } from '../../../src/campaign/keeping.js';
+import { failureOccurrencesIn, readingOf } from '../../../src/campaign/keeping.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { joinedVariants } from '../../../src/campaign/variants.js';
 import { AFTER_CRASH } from '../../../src/checkers/liveness/health.js';
@@ -12,7 +12,7 @@ import { readKnownFailures } from '../../../src/results/store/known-failures.js'
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { offeredEntries } from '../../../src/results/verdict/known.js';
 import { setAside } from '../../../src/results/verdict/known-findings.js';
-import { byCause, sumOfSightings } from '../../../src/results/verdict/sightings.js';
+import { byCause, sumOfOccurrences } from '../../../src/results/verdict/occurrences.js';
 import { describeAlsoFound, describeVariants } from '../../../src/results/words/describe-also-found.js';
 import { Circumstances } from '../../../src/run/judge/circumstances.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -51,9 +51,11 @@ function runWith(...episodes: Episode[]): RunRecord {
 
 /** A hunt with these runs, which has counted each failure. */
 function huntOf(...runs: RunRecord[]): CampaignRecord {
-  const sightings = sumOfSightings(runs.flatMap((run) => sightingsIn(readingOf(run, REQUEST, false), undefined)));
-  const failures = sightings.map(({ rule, checker, headline }) => ({ rule, checker, headline, runs: 1 }));
-  return { runs: [], sightings, failures } as unknown as CampaignRecord;
+  const occurrences = sumOfOccurrences(
+    runs.flatMap((run) => failureOccurrencesIn(readingOf(run, REQUEST, false), undefined)),
+  );
+  const failures = occurrences.map(({ rule, checker, headline }) => ({ rule, checker, headline, runs: 1 }));
+  return { runs: [], sightings: occurrences, failures } as unknown as CampaignRecord;
 }
 
 const groupsOf = (...runs: RunRecord[]) =>
@@ -112,7 +114,11 @@ describe('rules that a hunt has seen broken', () => {
   inTurn(it)('count in their first run if their trigger is another than that of its first failure', async () => {
     const run = runWith([CUT, 'CommitFell', 'LostWrite'], [KILL, 'TermFell', 'VoteOnce']);
     const reading = readingOf(run, REQUEST, false);
-    const seen = { failures: reading.failures, later: reading.later, sightings: sightingsIn(reading, undefined) };
+    const seen = {
+      failures: reading.failures,
+      later: reading.later,
+      failureOccurrences: failureOccurrencesIn(reading, undefined),
+    };
     const pool = imaginaryPool(
       1,
       () => ({ rule: 'CommitFell', checker: 'CommitFell' }),
@@ -145,7 +151,7 @@ it('a hunt with episodes keeps another run of a failure, but only after another 
       const runId = reading.isKept ? `run-${number}` : undefined;
       return {
         runId,
-        sightings: sightingsIn(reading, undefined),
+        failureOccurrences: failureOccurrencesIn(reading, undefined),
         yields: { start: { work: 0, reached: [] }, episodes: [] },
       };
     },

@@ -6,7 +6,7 @@ import { saveLog } from '../../../src/backends/saved-log.js';
 import { compare, type Suspect } from '../../../src/campaign/unusual/compare.js';
 import { SignsObserver } from '../../../src/campaign/unusual/observer.js';
 import { signOfFunction, signOfLine } from '../../../src/campaign/unusual/signs.js';
-import { type Logged, readCourse } from '../../../src/campaign/unusual/stored-signs.js';
+import { type Logged, readEventsToViolation } from '../../../src/campaign/unusual/stored-signs.js';
 import { addSigns, emptyTally, MOST } from '../../../src/campaign/unusual/tally.js';
 import { renderUnusual } from '../../../src/results/report/unusual-text.js';
 import { RunFolder } from '../../../src/results/store/results.js';
@@ -40,13 +40,13 @@ function logged(seconds: number, text: string, times = 1): Logged {
 }
 
 /** Of a run with a cut from 1 s to 2 s, and a kill at 20 s. */
-function compared(lines: Logged[], tallies: Partial<SignTallies>, more: Partial<Suspect & Suspect['course']> = {}) {
+function compared(lines: Logged[], tallies: Partial<SignTallies>, more: Partial<Suspect & Suspect['events']> = {}) {
   const faults = [
     { kind: 'cut', fromUs: 1e6, toUs: 2e6 },
     { kind: 'kill', fromUs: 20e6, toUs: 21e6 },
   ];
-  const course = { lines, faults, entries: more.entries ?? [] };
-  return compare({ failure, course, drawn: {}, kept: [], ...more }, addSigns(undefined, tallies)) as Unusual;
+  const events = { lines, faults, entries: more.entries ?? [] };
+  return compare({ failure, events, drawn: {}, kept: [], ...more }, addSigns(undefined, tallies)) as Unusual;
 }
 
 const textsOf = (unusual: Unusual) => leadsOf(unusual).map(({ text }) => text);
@@ -208,6 +208,6 @@ it('a stored run is read up to its violation, without the last words of its cras
   saveLog({ folder: folder.path }, 'n1', lines);
   const crash = { kind: 'crash', timeUs: 1, node: 'n1', cause: 'panic', reason: 'panic: no such entry', log: [] };
   folder.write('history.ndjson', `${JSON.stringify(crash)}\n`);
-  const course = await readCourse(folder, { options: { nodes: 1 } } as RunRecord, 1);
-  expect(course.lines.map(({ first }) => first.text)).toEqual(['bad header']);
+  const events = await readEventsToViolation(folder, { options: { nodes: 1 } } as RunRecord, 1);
+  expect(events.lines.map(({ first }) => first.text)).toEqual(['bad header']);
 });

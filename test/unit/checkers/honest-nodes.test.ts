@@ -255,7 +255,7 @@ describe('a traitor', () => {
     expect(await resultOf(steps(), [turns(9, 'n1'), ...falls])).toMatchObject({ verdict: 'invalid' });
   });
 
-  it('explains that there are few steps, but no doubt about those before it', async () => {
+  it('explains that there are few steps, but no unknown verdict on those before it', async () => {
     const doubtful = { checker: 'steps', verdict: 'unknown', summary: '', anomalies: [], facts: {} } as const;
     const steps = () => untilTreason({ name: 'steps', reads: 'trace', observe() {}, conclude: () => doubtful });
     expect(markOf(await resultOf(steps(), [turns(0, 'n1'), ...served(1, 2)]))).toBe('not-judged');

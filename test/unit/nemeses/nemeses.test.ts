@@ -278,7 +278,7 @@ describe('partition', () => {
     );
   });
 
-  it('bridge: that is the victim of a sequence only with until=next, so older sequences keep their cuts', () => {
+  it('bridge: that is the victim of a scripted scenario only with until=next, so older scenarios keep their cuts', () => {
     const cutOf = (more: object, until: string) => {
       const own = context(partition, { shape: 'bridge' }, 5, 1);
       const nemesis: Nemesis = partition;

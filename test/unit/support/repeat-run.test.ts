@@ -39,6 +39,6 @@ it.each<[string, Outcome[], number]>([
 it.each<[Outcome[], number]>([
   [['valid', 'thin-evidence', 'invalid'], 3],
   [['valid', 'node-not-back', 'invalid'], 2],
-])('a search for a violation passes over no doubt that may be a bug: %j takes %i', async (outcomes, runs) => {
+])('a search for a violation passes over no unknown verdict that may be a bug: %j takes %i', async (outcomes, runs) => {
   expect(await runsOf((run) => searchFor(({ verdict }) => verdict === 'invalid', run), 'docker', outcomes)).toBe(runs);
 });

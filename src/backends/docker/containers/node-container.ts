@@ -11,7 +11,7 @@ import type { Address } from '../../../core/ports/requests.js';
 import { SDK_LIBRARY } from '../../assertions/sdk-files.js';
 import type { LogLine } from '../../crashes/log-line.js';
 import type { Situation } from '../../crashes/rule.js';
-import { type HealthCheck, healthCheckIn } from '../../ties/health-check.js';
+import { type HealthCheck, healthCheckIn } from '../../start-and-volumes/health-check.js';
 import { type Engine, unlessMissing } from '../engine/engine.js';
 import type { Variables } from '../engine/execution.js';
 import { BORROWED, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';

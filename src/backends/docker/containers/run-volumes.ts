@@ -1,7 +1,7 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import { SDK_FOLDER } from '../../assertions/sdk-files.js';
-import type { OwnedVolume } from '../../ties/volume-owners.js';
+import type { OwnedVolume } from '../../start-and-volumes/volume-owners.js';
 import { allEnded } from '../engine/all-ended.js';
 import type { Engine } from '../engine/engine.js';
 import { BORROWED } from './borrowed-tools.js';

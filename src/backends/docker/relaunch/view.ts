@@ -1,6 +1,6 @@
 import { posix, win32 } from 'node:path';
 import type Docker from 'dockerode';
-import { isWithin } from '../../ties/volume-owners.js';
+import { isWithin } from '../../start-and-volumes/volume-owners.js';
 
 /** A Node command, and the machine on which it was issued. */
 export interface Invocation {

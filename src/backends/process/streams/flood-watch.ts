@@ -44,7 +44,7 @@ export class FloodWatch {
     const text =
       `${this.node} floods its stdout: it wrote ${count(window.lines, 'line')} (${formatSize(window.bytes)}) ` +
       `in ${formatDuration(tookUs)}, which holds up the messages of all nodes`;
-    this.found ??= { kind: 'flood', isDoubt: true, text };
+    this.found ??= { kind: 'flood', makesUnknown: true, text };
   }
 
   findings(): Finding[] {

@@ -113,9 +113,9 @@ export class Input {
     const { unreadUs } = this.limits;
     if (waitedUs < unreadUs) return [];
     const isSilent = lastOutputUs === undefined || this.unreadUntilUs - lastOutputUs >= unreadUs;
-    const isDoubt = isSilent || waitedUs >= PATIENCE_WITH_WRITERS * unreadUs;
+    const makesUnknown = isSilent || waitedUs >= PATIENCE_WITH_WRITERS * unreadUs;
     const text = `${this.node} does not read its stdin: when its process ended, a line had waited there for ${formatDuration(waitedUs)}`;
-    return [{ kind: 'unread', isDoubt, text }];
+    return [{ kind: 'unread', makesUnknown, text }];
   }
 
   private lossFindings(): Finding[] {
@@ -123,7 +123,7 @@ export class Input {
     if (byPause + bySlowness === 0) return [];
     const why = bySlowness > 0 ? 'got lines faster than it read them' : 'was paused while many lines came';
     const text = `${this.node} ${why}. Assay buffers at most ${formatSize(this.limits.input)} for all nodes, and dropped ${count(byPause + bySlowness, 'line')}`;
-    return [{ kind: 'overflow', isDoubt: bySlowness > 0, text }];
+    return [{ kind: 'overflow', makesUnknown: bySlowness > 0, text }];
   }
 
   private grow(by: number): void {

@@ -71,7 +71,7 @@ export class NodeLog {
     if (!this.isCutOff) return [];
     const { bytes } = this.kept;
     const text = `${this.node} wrote ${formatSize(this.droppedBytes + bytes)} to its stderr. Its log has only the last ${formatSize(bytes)}`;
-    return [{ kind: 'long-log', isDoubt: false, text }];
+    return [{ kind: 'long-log', makesUnknown: false, text }];
   }
 
   private poll(): void {

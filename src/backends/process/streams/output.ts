@@ -83,7 +83,7 @@ export class Output {
     const { count, beginning } = this.splitter.tooLong;
     if (count === 0) return this.flood.findings();
     const text = `${this.node} wrote ${count === 1 ? 'a line' : `${count} lines`} of more than ${formatSize(this.ports.limits.line)}, which Assay dropped. It begins with ${JSON.stringify(beginning)}`;
-    return [{ kind: 'long-line', isDoubt: true, text }, ...this.flood.findings()];
+    return [{ kind: 'long-line', makesUnknown: true, text }, ...this.flood.findings()];
   }
 
   private onChunk(chunk: Buffer): void {

@@ -13,8 +13,8 @@ import {
   twice,
 } from './notation.js';
 
-// Sequences in which one node falls so far behind that it needs a snapshot. In a sequence, `leader` and `one` both name
-// the node that led at first.
+// Scripted scenarios in which one node falls so far behind that it needs a snapshot. In a scenario, `leader` and `one`
+// both name the node that led at first.
 
 const UNTIL_SERVED = { after: 'calm', until: 'served' } as const;
 

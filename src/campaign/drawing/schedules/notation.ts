@@ -91,7 +91,7 @@ export function times(weight: number, schedule: DirectedSchedule): DirectedSched
   return Array.from({ length: weight }, () => schedule);
 }
 
-/** Plays the steps of a sequence a second time, with other times. They need no time for rounds, so their run is as short as they allow. */
+/** Plays the steps of a scripted scenario a second time, with other times. They need no time for rounds, so their run is as short as they allow. */
 export function twice(steps: DirectedSchedule): DirectedSchedule {
   return [...steps, ...steps].map((step) => ({ ...step, rounds: 0 }));
 }

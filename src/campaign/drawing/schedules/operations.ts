@@ -2,7 +2,7 @@ import { CUT_OFF as FALLS_BEHIND } from './laggards.js';
 import { CUT_OFF } from './mixing.js';
 import { type DirectedSchedule, kill, maintenance, membership, power, stall, times } from './notation.js';
 
-// What operators do to a cluster. In a sequence, `one` names the node that led at first, unless that is away.
+// What operators do to a cluster. In a scripted scenario, `one` names the node that led at first, unless that is away.
 
 const BRIEFLY = { lastsMs: [20, 400], pausesMs: [20, 300] } as const;
 const AT_ONCE = { lastsMs: [1, 20], pausesMs: [1, 2] } as const;

@@ -54,9 +54,9 @@ const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Empty unless the system promises that few of them are slow. */
 export function timedElections({ possible: { target } }: { readonly possible: PossibleRuns }): DirectedSchedule[] {
-  const { system, quarry } = target;
+  const { system, givenOptions } = target;
   // The fewer nodes there are, the longer until one times out.
-  const nodes = quarry.nodes ?? smallCluster(system);
+  const nodes = givenOptions.nodes ?? smallCluster(system);
   const { electionMs = 0, slowElections = 1 } = system.steadiness?.(target.chosenOptions(), nodes) ?? {};
   if (nodes < 3 || slowElections > 0.25) return [];
   // Each kill lasts long enough for the nodes' status to show that an election is slow.

@@ -2,10 +2,10 @@ import type { Random } from '../../../core/kernel/random.js';
 import type { Restriction } from '../../../run/load/client-load.js';
 import { type DirectedNemesis, type DirectedSchedule, kill, packet, partition, pause } from './notation.js';
 
-// Sequences that take one leader after the other away. Each fault ends as the next begins, so the node that returns has
+// Scenarios that take one leader after the other away. Each fault ends as the next begins, so the node that returns has
 // another log than the one that stays, and each election is between the two. Of three nodes, each leads in turn.
 
-/** How many leaders a sequence takes away. A deposed one leads again two terms later. */
+/** How many leaders a scenario takes away. A deposed one leads again two terms later. */
 const TERMS = { from: 4, to: 6 } as const;
 
 const IN_TURN = { after: 'leader', until: 'next' } as const;
@@ -54,7 +54,7 @@ const BY_CUTS: readonly DirectedSchedule[] = [
 const WITH_DELAYS = [...BY_CUTS, [CUT_OFF, LATE_VOTES], [CUT_OFF, LATE_VOTES]];
 const WITH_STOPS = [...WITH_DELAYS, [PAUSED], [PAUSED], [KILLED], [LAGGARDS, KILLED], [CUT_OFF, RESTART]];
 
-export const CLASSIC_SUCCESSION = asSequence([CUT_OFF, LAGGARDS, CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF]);
+export const STANDARD_SUCCESSION = asScenario([CUT_OFF, LAGGARDS, CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF]);
 
 /** The fault ends soon after another node leads, so the episode is short, and needs no measured pace. */
 const UNTIL_REPLACED = { after: 'calm', until: 'served' } as const;
@@ -73,12 +73,12 @@ export function successions(random: Random): DirectedSchedule[] {
   const drawn = (ways: readonly DirectedSchedule[]) =>
     Array.from({ length: random.int(TERMS.from, TERMS.to) }, () => random.pick(ways)).flat();
   return [drawn(BY_CUTS), drawn(WITH_DELAYS), drawn(WITH_STOPS), [SLOW, ...drawn(WITH_STOPS)], drawn([RIVALS])].map(
-    asSequence,
+    asScenario,
   );
 }
 
 /** Each step is an object of its own, because a run takes a nemesis only once. */
-function asSequence(steps: DirectedSchedule): DirectedSchedule {
+function asScenario(steps: DirectedSchedule): DirectedSchedule {
   return steps.map(
     (step, place): DirectedNemesis => ({
       ...step,

@@ -14,7 +14,7 @@ import { cellOf } from '../../run-summary.js';
 import { withBudget } from '../../time-budget.js';
 import { CertifyStrategy } from './certify-strategy.js';
 import { usersPluginsIn } from './chosen-plugins.js';
-import { foundNoMoment, idleClassics } from './needs.js';
+import { foundNoMoment, idleScenarios } from './needs.js';
 import type { CertifyOptions } from './options.js';
 import { isVaried, type PlannedCampaign, planCampaign } from './plan-campaign.js';
 
@@ -85,7 +85,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
       );
     }
     const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
-    const leftOut = [...planned.leftOut, ...idleClassics(record).map(foundNoMoment), ...(isRedrawn ? [REDRAWN] : [])];
+    const leftOut = [...planned.leftOut, ...idleScenarios(record).map(foundNoMoment), ...(isRedrawn ? [REDRAWN] : [])];
     const draft = { ...record, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };

@@ -10,7 +10,7 @@ import type {
 import { calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
 import { sumOfTested } from '../../certificate/tested-options.js';
-import { mergeClassics } from '../../drawing/classics.js';
+import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
@@ -50,9 +50,9 @@ export const CERTIFICATION: Rules = {
   merge(shards) {
     const budgets = shards.flatMap(({ budget }) => budget ?? []);
     const limitMs = Math.max(...budgets.map((budget) => budget.limitMs));
-    const classics = mergeClassics(shards);
+    const scenarios = mergeUnplayedScenarios(shards);
     return {
-      ...(classics && { classics }),
+      ...(scenarios && { classics: scenarios }),
       tested: sumOfTested(shards.map(({ tested }) => tested)),
       reach: sumOfReaches(shards.map(({ reach }) => reach)),
       budget:

@@ -3,9 +3,9 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, find } from '../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../run/plan/unsupported-faults.js';
-import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL } from '../../drawing/classics.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { twice } from '../../drawing/schedules/notation.js';
+import { CUT_OFF_LEADER, KILL_OF_ALL, type StandardScenario } from '../../drawing/standard-scenarios.js';
 import type { Lack } from './needs.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
@@ -15,7 +15,7 @@ export interface Script {
   /** What the run is for. */
   readonly label: string;
   /** One for each episode. */
-  readonly classics: readonly Classic[];
+  readonly scenarios: readonly StandardScenario[];
 }
 
 /** Two such faults last for somewhat more operations than each kind needs. */
@@ -27,7 +27,7 @@ const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
 /** The runs that give what the evidence lacks, apart from its number of episodes. */
 export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: number): Promise<Script[]> {
   const { catalogue } = drawer.target;
-  const possible = await drawer.possibleClassics();
+  const possible = await drawer.possibleScenarios();
   const hasSpare = drawer.target.plain(0).nodes >= 3;
   const episodes = [
     ...lack.kinds.flatMap((kind) => {
@@ -37,7 +37,7 @@ export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: nu
     ...lack.nemeses.map((name) => episodeWith({ name, options: {} }, false)),
   ];
   const faults = [
-    ...possible.filter(({ name }) => lack.classics.includes(name)),
+    ...possible.filter(({ name }) => lack.scenarios.includes(name)),
     ...new Map(episodes.map((each) => [each.name, each])).values(),
   ];
   const runs = Math.ceil(faults.length / mostEpisodes);
@@ -45,18 +45,18 @@ export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: nu
   return [
     ...Array.from({ length: runs }, (_, run) => ({
       label: 'each kind of fault',
-      classics: faults.filter((_, place) => place % runs === run),
+      scenarios: faults.filter((_, place) => place % runs === run),
     })),
     ...lack.workloads.map((name) => ({
       label: `workload ${name}`,
-      classics: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({ ...each, prefers: name })),
+      scenarios: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({ ...each, prefers: name })),
     })),
   ];
 }
 
 /** About how many episodes the scripts for this lack have. */
-export function episodesFor({ classics, kinds, nemeses, workloads }: Lack): number {
-  return Math.max(classics.length, kinds.length) + nemeses.length + OF_A_WORKLOAD.length * workloads.length;
+export function episodesFor({ scenarios, kinds, nemeses, workloads }: Lack): number {
+  return Math.max(scenarios.length, kinds.length) + nemeses.length + OF_A_WORKLOAD.length * workloads.length;
 }
 
 /** Of these nemeses, the one that injects this kind of fault and the fewest others, with the options for that. */
@@ -73,11 +73,11 @@ export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: 
 }
 
 /**
- * An episode that has only this nemesis, in the form in which the classics are played.
+ * An episode that has only this nemesis, in the form in which the standard scenarios are played.
  *
  * @param isReplaced whether other nodes take the place of the one that a fault hits. It then lasts until they serve.
  */
-function episodeWith({ name, options }: NemesisSpec, isReplaced: boolean): Classic {
+function episodeWith({ name, options }: NemesisSpec, isReplaced: boolean): StandardScenario {
   const waits = { after: 'calm', ...(isReplaced && { until: 'served' }) };
   const schedules = [twice([{ name, options: { ...(options as Record<string, string>), ...waits }, ...PACE }])];
   return { name: [name, ...Object.values(options)].join(' '), kinds: [], needs: [], schedules };

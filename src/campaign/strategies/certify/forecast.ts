@@ -1,6 +1,6 @@
 import { runsServers, traitsByName } from '../../../core/contracts/traits.js';
 import type { Calibration } from '../../../results/store/calibration.js';
-import { hasSequences, type RunOptions } from '../../../results/store/run-record.js';
+import { hasScriptedScenarios, type RunOptions } from '../../../results/store/run-record.js';
 import { ANY_TIME, type TimeRange } from '../../outlook.js';
 import type { RunRequest } from '../../run-request.js';
 import type { Forecast } from '../../strategy.js';
@@ -33,12 +33,12 @@ const USUAL_WIDTH = 3;
 const SPREAD = { virtual: 1.3, real: 1.5 } as const;
 
 /**
- * Estimates the duration of a real-time run. The time limit alone is a poor estimate, because fault sequences also wait
- * for elections and restarts.
+ * Estimates the duration of a real-time run. The time limit alone is a poor estimate, because scripted scenarios also
+ * wait for elections and restarts.
  */
 function expectedMs(options: RunOptions, calibration: Calibration = {}): number {
   const { startMs, restartMs, electionMs } = { ...USUAL, ...calibration } as Record<keyof typeof USUAL, number>;
-  const waitsMs = (hasSequences(options) ? options.nemeses : []).map(({ name, options: step }) => {
+  const waitsMs = (hasScriptedScenarios(options) ? options.nemeses : []).map(({ name, options: step }) => {
     const elects = step.until === 'served' || step.after === 'election' || step.after === 'calm';
     const restarts = RESTARTING.includes(name) && step.kind !== 'slow';
     return OVERHEAD_MS.fault + (elects ? electionMs : 0) + (restarts ? restartMs : 0);

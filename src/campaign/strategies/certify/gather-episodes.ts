@@ -40,8 +40,8 @@ const COSTS = { first: 0.6, opening: 1, scripted: 1.3, drawn: 1.9 } as const;
 
 /**
  * Gathers the evidence that a profile needs of a server in the simulator. Breadth comes first: the opening of a hunt,
- * which plays each classic once, and then an episode for each kind of fault and each workload that it has not had. The
- * hunt's further runs give the remaining episodes.
+ * which plays each standard scenario once, and then an episode for each kind of fault and each workload that it has not
+ * had. The hunt's further runs give the remaining episodes.
  */
 export class EpisodeGathering {
   /** The episodes that each run in progress is to play, by its title. */
@@ -199,17 +199,17 @@ export class EpisodeGathering {
   /** Runs that play just what the evidence lacks. */
   private async *scripted(): Turns {
     const { record, needs, hunt } = this;
-    const possible = await hunt.drawer.possibleClassics();
-    const { classics } = record;
+    const possible = await hunt.drawer.possibleScenarios();
+    const { classics: scenarios } = record;
     // The first run may have shown that the cluster has no leader.
-    if (classics)
-      classics.impossible = classics.unplayed.filter((name) => possible.every((each) => each.name !== name));
+    if (scenarios)
+      scenarios.impossible = scenarios.unplayed.filter((name) => possible.every((each) => each.name !== name));
     for (const script of await scriptsFor(lackOf(needs, record), hunt.drawer, EPISODES_IN_A_RUN)) {
       if (!this.hasEnded()) yield this.turnOf(script);
     }
   }
 
-  private turnOf({ label, classics }: Script): Turn {
+  private turnOf({ label, scenarios }: Script): Turn {
     const { record, needs, hunt } = this;
     const where = `${needs.backend}${record.shard ? `, shard ${record.shard.index}` : ''}`;
     const titleOf = (number: number) => `${label}${number > 1 ? ` ${number}` : ''} (${where})`;
@@ -219,8 +219,8 @@ export class EpisodeGathering {
     let names: readonly (string | undefined)[] = [];
     const request = async (): Promise<RunRequest> => {
       const seed = hash32(title, record.seed % 0x1_0000_0000);
-      const { run, episodes } = await hunt.drawer.drawClassics(classics, seed, record.sources?.startCost);
-      names = episodes.map(({ classic }) => classic);
+      const { run, episodes } = await hunt.drawer.drawScenarios(scenarios, seed, record.sources?.startCost);
+      names = episodes.map(({ scenario }) => scenario);
       return { title, options: run, keeps: 'always', endsEarly: true, tellsYields: true };
     };
     const learn: Turn['learn'] = ([run]) => {
@@ -228,10 +228,10 @@ export class EpisodeGathering {
       if (run) hunt.count(run, SCRIPTED);
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
       const begun = names.slice(0, episodesIn(run.options));
-      const isIdle = ({ name, kinds }: Script['classics'][number]) =>
+      const isIdle = ({ name, kinds }: Script['scenarios'][number]) =>
         state.unplayed.includes(name) && kinds.every((kind) => !run.counts.faults[kind]?.confirmed);
-      // A classic may wait in vain, as holds do in a program whose functions Assay cannot see.
-      const idle = classics.filter((each) => begun.includes(each.name) && isIdle(each));
+      // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
+      const idle = scenarios.filter((each) => begun.includes(each.name) && isIdle(each));
       record.leftOut.push(...idle.map(({ name }) => foundNoMoment(name)));
       state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
     };

@@ -4,7 +4,7 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { doubtOfListed, isSpareSample } from '../../../results/verdict/tally.js';
+import { isSpareSample, unknownReasonOfListed } from '../../../results/verdict/tally.js';
 import { mayRepeat } from '../../../results/verdict/unknowns.js';
 import { type Catalogue, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { withOptions } from '../../../run/record/replay-command.js';
@@ -33,7 +33,7 @@ export function nextForEvidence(
   catalogue: Catalogue,
 ): CampaignStep | undefined {
   const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
-  const wasUnlucky = (run: CampaignRun) => mayRepeat(doubtOfListed(run), traitsOf(run.backend, catalogue));
+  const wasUnlucky = (run: CampaignRun) => mayRepeat(unknownReasonOfListed(run), traitsOf(run.backend, catalogue));
   const open = runs.filter((run) => run.verdict !== 'valid' && !isSpareSample(run));
   if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
   const extras = (backend: string, kind: FaultKind) =>

@@ -10,7 +10,7 @@ import type {
 } from '../../../results/store/campaign-record.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { isOfShard } from '../../campaign.js';
-import { ALL_CLASSICS } from '../../drawing/classics.js';
+import { ALL_STANDARD_SCENARIOS } from '../../drawing/standard-scenarios.js';
 import { workloadNameOf } from './campaign-step.js';
 import { hardlyTested } from './operations-under-faults.js';
 
@@ -19,7 +19,7 @@ export type Needs = NonNullable<CampaignPlan['needs']>;
 
 /** The part of the needs that the valid runs have not met yet. */
 export interface Lack {
-  readonly classics: readonly string[];
+  readonly scenarios: readonly string[];
   readonly kinds: readonly FaultKind[];
   readonly nemeses: readonly string[];
   readonly workloads: readonly string[];
@@ -28,19 +28,19 @@ export interface Lack {
 
 type Gathered = Pick<CampaignRecord, 'plan' | 'runs' | 'classics' | 'shard'>;
 
-const CLASSIC_NAMES = ALL_CLASSICS.map(({ name }) => name);
+const SCENARIO_NAMES = ALL_STANDARD_SCENARIOS.map(({ name }) => name);
 
 /** What the campaign still lacks. A shard needs only its share. */
-export function lackOf(needs: Needs, { plan, runs, classics, shard }: Gathered): Lack {
+export function lackOf(needs: Needs, { plan, runs, classics: scenarios, shard }: Gathered): Lack {
   const valid = validRuns(needs, runs);
   const faults = (plan?.faults ?? []).filter(({ backend }) => backend === needs.backend);
   const hardly = hardlyTested(faults, valid).map(({ kind }) => kind);
   const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
   const episodesOf = (name: string) => sum(valid, (run) => (workloadNameOf(run) === name ? (run.episodes ?? 0) : 0));
   const kinds = faults.flatMap((each) => each.kinds);
-  const isUnplayed = (name: string) => classics?.unplayed.includes(name) && !classics.impossible.includes(name);
+  const isUnplayed = (name: string) => scenarios?.unplayed.includes(name) && !scenarios.impossible.includes(name);
   return {
-    classics: shareOf(CLASSIC_NAMES, shard).filter(isUnplayed),
+    scenarios: shareOf(SCENARIO_NAMES, shard).filter(isUnplayed),
     kinds: shareOf(kinds, shard).filter((kind) => hardly.includes(kind) || confirmed(kind) < needs.faultsOfEachKind),
     nemeses: shareOf(needs.nemeses, shard).filter((name) => !valid.some((run) => nemesesOf(run).includes(name))),
     workloads: shareOf(needs.workloads, shard).filter((name) => episodesOf(name) < needs.episodesOfEachWorkload),
@@ -58,14 +58,14 @@ export function hasNewViolation({ runs, bugs }: Pick<CampaignRecord, 'runs' | 'b
   return runs.some(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
 }
 
-/** The entry of `leftOut` for a classic whose episode was played, but injected none of its faults. */
-export function foundNoMoment(classic: string): string {
-  return `${classic} (its episode found no moment for the fault)`;
+/** The entry of `leftOut` for a standard scenario whose episode was played, but injected none of its faults. */
+export function foundNoMoment(scenario: string): string {
+  return `${scenario} (its episode found no moment for the fault)`;
 }
 
-/** The classics that have such an entry. */
-export function idleClassics({ leftOut }: Pick<CampaignRecord, 'leftOut'>): string[] {
-  return CLASSIC_NAMES.filter((name) => leftOut.includes(foundNoMoment(name)));
+/** The standard scenarios that have such an entry. */
+export function idleScenarios({ leftOut }: Pick<CampaignRecord, 'leftOut'>): string[] {
+  return SCENARIO_NAMES.filter((name) => leftOut.includes(foundNoMoment(name)));
 }
 
 export function episodesNeeded({ episodes }: Needs, shard: Shard | undefined): number {
@@ -84,14 +84,14 @@ export function judgeNeeds(
   const lack = lackOf(needs, record);
   const played = episodesPlayed(needs, record.runs);
   if (isMet(lack)) {
-    const idle = idleClassics(record);
+    const idle = idleScenarios(record);
     const except = idle.length > 0 ? ` (except ${enumerated(idle.map(plainWords))})` : '';
     const each = `each standard fault scenario that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
     return { verdict: 'valid', summary: `The valid runs completed ${count(played, 'episode')}, with ${each}.` };
   }
   const list = (what: string, names: readonly string[]) => (names.length > 0 ? [`${what} (${enumerated(names)})`] : []);
   const missing = [
-    ...list('standard fault scenarios', lack.classics.map(plainWords)),
+    ...list('standard fault scenarios', lack.scenarios.map(plainWords)),
     ...list('enough injections or acknowledged operations for some kinds of fault', lack.kinds),
     ...list('nemeses', lack.nemeses),
     ...list('enough episodes of some workloads', lack.workloads),

@@ -32,7 +32,7 @@ export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | '
   },
 };
 
-/** Which runs a profile makes on servers, in addition to the fault sequences. */
+/** Which runs a profile makes on servers, in addition to the scripted scenarios. */
 interface ServerEffort {
   /** The minimum duration of a run whose nemeses inject faults in random rounds. */
   readonly timeLimitMs: number;
@@ -49,7 +49,7 @@ export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
   thorough: { timeLimitMs: 120_000, seeds: 2, eachNemesis: true, everyWorkload: true },
 };
 
-/** The evidence that each profile needs of a server in the simulator, beside each classic that the server allows. */
+/** The evidence that each profile needs of a server in the simulator, beside each standard scenario that the server allows. */
 export const EPISODE_NEEDS: Readonly<
   Record<ProfileName, Record<'episodes' | 'faultsOfEachKind' | 'episodesOfEachWorkload', number>>
 > = {

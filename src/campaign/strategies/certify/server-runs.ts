@@ -12,7 +12,7 @@ import { supportOf } from '../../../run/plan/unsupported-faults.js';
 import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
 import { asMs } from '../../drawing/option-space.js';
 import { type DirectedSchedule, drawNemesis } from '../../drawing/schedules/notation.js';
-import { sequencesFor } from '../../drawing/schedules/sequences.js';
+import { scriptedScenariosFor } from '../../drawing/schedules/scripted-scenarios.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
 type Faults = Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
@@ -55,7 +55,7 @@ export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calib
 
 /** The nemeses for the simulator's run that combines every fault with every other. */
 export function simulatedMeetings(abilities: Abilities, catalogue: Catalogue, random: Random): Faults {
-  const { kinds, meeting } = sequencesOf({ abilities, catalogue });
+  const { kinds, meeting } = scenariosOf({ abilities, catalogue });
   return drawSteps(meeting(kinds), 2, random);
 }
 
@@ -72,8 +72,8 @@ const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_0
 const ORDER = ['highest rate', 'classic sequences', 'some classic sequences'];
 
 /**
- * Plans the runs on servers. The main workload gets every fault sequence, and each other workload gets some. A nemesis
- * that sequences cannot aim at a node gets a run of its own.
+ * Plans the runs on servers. The main workload gets every scripted scenario, and each other workload gets some. A
+ * nemesis that scenarios cannot aim at a node gets a run of its own.
  */
 export function serverRunsOf(profile: ProfileName, servers: Servers): ServerRun[] {
   const { seeds } = SERVER_EFFORTS[profile];
@@ -94,15 +94,15 @@ function runsOfWorkload(
   const effort = SERVER_EFFORTS[profile];
   const hasNoSuccessor = isLeaderless({ system, workload }) || nodes < 3;
   const hasTransactions = hasOnlyTransactions(workload);
-  const { kinds, onLeader, meeting, classics: all } = sequencesOf(servers, hasNoSuccessor);
+  const { kinds, onLeader, meeting, standard: all } = scenariosOf(servers, hasNoSuccessor);
   const deposing = onLeader[0] ?? meeting(kinds.filter((kind) => kind === 'cut'));
-  // Skip the sequence "pause, cut off, resume": it is already the first one in `onLeader`.
-  const classics = all.filter(([first]) => first?.name !== 'pause');
+  // Skip the scripted scenario "pause, cut off, resume": it is already the first one in `onLeader`.
+  const standard = all.filter(([first]) => first?.name !== 'pause');
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
-  const played = (sequences: readonly DirectedSchedule[], calibration: Calibration, random: Random, calmMs = 0) =>
-    drawSteps(sequences.flat(), paceOf(calibration).tempo, random, calmMs);
-  const inSequence = (label: string, of: (calibration: Calibration) => readonly DirectedSchedule[]) =>
+  const played = (scenarios: readonly DirectedSchedule[], calibration: Calibration, random: Random, calmMs = 0) =>
+    drawSteps(scenarios.flat(), paceOf(calibration).tempo, random, calmMs);
+  const scripted = (label: string, of: (calibration: Calibration) => readonly DirectedSchedule[]) =>
     kinds.length === 0
       ? []
       : [
@@ -121,7 +121,7 @@ function runsOfWorkload(
       played([deposing], calibration, random, calmMsOf(hasTransactions, calibration)),
   };
   if (place > 0 && originOf(workload) !== 'folder' && !effort.everyWorkload) {
-    const some = inSequence('some classic sequences', () => [deposing, classics[place % classics.length] ?? []]);
+    const some = scripted('some classic sequences', () => [deposing, standard[place % standard.length] ?? []]);
     return hasTransactions || some.length === 0 ? [fast] : some;
   }
 
@@ -135,8 +135,8 @@ function runsOfWorkload(
   const combinations = [...alone.map((each) => [each]), ...(effort.eachNemesis && able.length > 1 ? [able] : [])];
   return [
     fast,
-    ...inSequence('classic sequences', () => [...onLeader, ...classics]),
-    ...inSequence(isSimulated ? 'faults pile up on the leader' : MEETINGS, (calibration) => [
+    ...scripted('classic sequences', () => [...onLeader, ...standard]),
+    ...scripted(isSimulated ? 'faults pile up on the leader' : MEETINGS, (calibration) => [
       meeting(kinds, isSimulated || restartsTooSlowly(profile, calibration)),
     ]),
     ...combinations
@@ -154,9 +154,9 @@ function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
   return within(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
 }
 
-function sequencesOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>, hasNoSuccessor = false) {
+function scenariosOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>, hasNoSuccessor = false) {
   const able = FAULT_KINDS.filter((kind) => abilities[kind].able);
-  return sequencesFor(able, hasNoSuccessor, catalogue);
+  return scriptedScenariosFor(able, hasNoSuccessor, catalogue);
 }
 
 function drawSteps(steps: DirectedSchedule, tempo: number, random: Random, calmMs = 0): Faults {

@@ -48,18 +48,18 @@ export async function startsOf(
   catalogue: Catalogue,
   measuring?: MeasuringEnvironment,
 ): Promise<Starts> {
-  const quarry = { system: system.name, systemOptions, nodes, backend: RUN_DEFAULTS.backend };
-  const drawer = new RunDrawer(quarry, withOwnWorkloads(catalogue, system));
+  const givenOptions = { system: system.name, systemOptions, nodes, backend: RUN_DEFAULTS.backend };
+  const drawer = new RunDrawer(givenOptions, withOwnWorkloads(catalogue, system));
   const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
   const isOffered = !system.ownWorkloads && needs.every((f) => system.offers.includes(f));
   const workload = isOffered ? name : (await drawer.draw(seed)).workload;
   const guests = drawer.kind === 'guests' ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
-  const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
+  const { options: named } = guests ? await planRun(runOptions({ ...givenOptions, workload }), catalogue) : {};
   // Keep the planned node numbering, which may start at n0, because moves refer to nodes by name.
   const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};
   const mostFaulty = drawer.target.mostFaulty();
   const limit = mostFaulty !== undefined && { mostFaulty };
-  const plain = startOf(system, runOptions({ ...quarry, ...names, ...limit, seed, workload }), guests);
+  const plain = startOf(system, runOptions({ ...givenOptions, ...names, ...limit, seed, workload }), guests);
   await planRun(plain.run, catalogue);
   // Keep the user's system options unless the adapter declares with `varies` that others are safe.
   const kept = variesOptions(system) ? {} : { systemOptions };

@@ -4,7 +4,7 @@ import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
-import { causeAmong } from '../../../results/verdict/sightings.js';
+import { causeAmong } from '../../../results/verdict/occurrences.js';
 import type { RunSummary } from '../../run-summary.js';
 import { CULPRITS, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
 import type { Hunt } from './clusters/hunted-cluster.js';
@@ -17,7 +17,7 @@ const KNOWN = 'known ';
 
 /**
  * Another bug may need the fault of a known failure, so half of the runs keep it: runs 1 and 2, which have a server's
- * classics, and then every second one. The turn changes every eight runs, so that each lane and shard has both kinds.
+ * standard scenarios, and then every second one. The turn changes every eight runs, so that each lane and shard has both kinds.
  */
 function avoidsKnown(number: number): boolean {
   return number > 2 && (number + Math.floor((number - 1) / 8)) % 2 === 1;
@@ -81,14 +81,14 @@ export class Avoidance {
   }
 
   private blame(number: number, run: RunSummary): void {
-    const { failures, later = [], known = [], sightings = [], knownCounts = [], options } = run;
+    const { failures, later = [], known = [], failureOccurrences = [], knownCounts = [], options } = run;
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
     const names = [...seen.map(nameOf), ...known.map((place) => `${KNOWN}${place + 1}`)];
     // What follows from another failure has no trigger of its own.
     const allCounts = [
       ...seen
-        .map((_, place) => sightings[place])
-        .map((each) => (each && causeAmong(each, sightings) ? undefined : each)),
+        .map((_, place) => failureOccurrences[place])
+        .map((each) => (each && causeAmong(each, failureOccurrences) ? undefined : each)),
       ...known.map((entry, place) => (this.record.known?.failures[entry]?.after ? undefined : knownCounts[place])),
     ];
     for (const [place, failure] of names.entries()) {

@@ -2,8 +2,8 @@ import { groupBy } from '../../../core/kernel/maps.js';
 import { kindsWith } from '../../../core/ports/fault-kinds.js';
 import { isPlace } from '../../../core/ports/places.js';
 import type { KnownFailure } from '../../../results/store/known-failures.js';
+import type { TriggerCounts } from '../../../results/store/occurrences.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
-import type { TriggerCounts } from '../../../results/store/sightings.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { sumOfCounts, triggerOf, USUALLY } from '../../../results/verdict/triggers.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
@@ -116,7 +116,7 @@ export async function withoutTrigger(
 ): Promise<RunOptions | undefined> {
   const { avoids = [] } = run;
   if (isPlace(trigger)) return avoids.includes(trigger) ? undefined : { ...run, avoids: [...avoids, trigger] };
-  const { without = [] } = possible.target.quarry;
+  const { without = [] } = possible.target.givenOptions;
   const rest = await possible.tolerable(run, [
     ...without,
     ...(trigger === 'restart' ? kindsWith('restarts') : [trigger]),

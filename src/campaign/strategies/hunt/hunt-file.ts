@@ -38,7 +38,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
       .filter(leavesOpen)
       .map((row) => ({ ...row, role: 'required', reason: undefined, checker: undefined, isSafety: undefined })),
   );
-  const doubts = tally
+  const unknownReasons = tally
     .filter((row) => row.role !== 'required' && (row.reason === 'undecided' || row.reason === 'node-not-back'))
     .map(({ checker = '', runs, first }) => ({
       checker,
@@ -67,7 +67,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
         runIds: error.runIds,
       },
     }),
-    ...(doubts.length > 0 && { doubts }),
+    ...(unknownReasons.length > 0 && { doubts: unknownReasons }),
   };
 }
 

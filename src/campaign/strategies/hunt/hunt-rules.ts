@@ -10,11 +10,11 @@ import { HUNT_FILE } from '../../../results/store/results.js';
 import { runsIn } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { isUnrestricted } from '../../drawing/chosen-nemeses.js';
-import { mergeClassics } from '../../drawing/classics.js';
+import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
 import type { Rules } from '../../strategy.js';
 import { huntFileOf } from './hunt-file.js';
 
-/** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further sequence or episode of a run counts as one. */
+/** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further scripted scenario or episode of a run counts as one. */
 const LEAST_RUNS = 10;
 
 /** Runs differ in length, so the budget that is proposed has this much to spare. */
@@ -52,7 +52,7 @@ export const HUNT_RULES: Rules = {
     const leads = states.flatMap((state) => state.leads).sort((left, right) => left.run - right.run);
     const culprits = states.flatMap((state) => state.culprits ?? []).sort((left, right) => left.run - right.run);
     const avoided = sumByName(states.map((state) => state.avoided));
-    const classics = mergeClassics(states);
+    const scenarios = mergeUnplayedScenarios(states);
     const commands = states.flatMap((state) => state.commands ?? []);
     const closed = commands.reduce((sum, each) => sum + each.closed, 0);
     const timing = states.find((state) => state.timing)?.timing;
@@ -63,7 +63,7 @@ export const HUNT_RULES: Rules = {
         ...(timing && { timing }),
         ...(programHash && { programHash }),
         ...(changedAfter !== undefined && { changedAfter }),
-        ...(classics && { classics }),
+        ...(scenarios && { classics: scenarios }),
         ...(commands.length > 0 && {
           commands: { counts: sumOfCommands(commands.map(({ counts }) => counts)), closed },
         }),

@@ -7,7 +7,7 @@ import type { Peek, Strategy, Turn } from '../../strategy.js';
 import type { Hunt, HuntedCluster, Search } from './clusters/hunted-cluster.js';
 import { nextContinuation } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
-import { PlayedClassics } from './played-classics.js';
+import { PlayedScenarios } from './played-scenarios.js';
 import { RunSearch } from './run-search.js';
 
 /**
@@ -22,8 +22,8 @@ const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true
 export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: CampaignRecord): Strategy {
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
-  const classics = new PlayedClassics(state.classics, drawer);
-  const search: Search = cluster.search?.(classics, record) ?? new RunSearch(hunt, cluster, classics, record);
+  const scenarios = new PlayedScenarios(state.classics, drawer);
+  const search: Search = cluster.search?.(scenarios, record) ?? new RunSearch(hunt, cluster, scenarios, record);
   const earlierMs = record.wallMs;
   let errorsInARow = 0;
   let hasComeUp = false;
@@ -89,7 +89,7 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
       own[name] =
         runs + [run, ...later].filter((each) => each.options.nemeses.some((nemesis) => nemesis.name === name)).length;
     cluster.learn?.(run, record, later);
-    classics.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
+    scenarios.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
     search.learn(number, run);
   }
 

@@ -9,11 +9,11 @@ import { type Flag, ownFlagName, withOptions } from '../../../run/record/replay-
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
-import { unplayedClassics } from '../../drawing/classics.js';
 import { hasCommands, hasCostlyStart } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { FAMILIES, familiesWith } from '../../drawing/families.js';
 import { requireFaultNames, requireTraitors, sparedBy } from '../../drawing/left-out.js';
+import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { withBudget } from '../../time-budget.js';
 import { guests } from './clusters/guests.js';
@@ -40,7 +40,7 @@ const CLUSTERS = {
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
  *
- * @param families another table, to measure what a family contributes. The hunt then plays no classics.
+ * @param families another table, to measure what a family contributes. The hunt then plays no standard scenarios.
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
 export async function hunt(options: SearchOptions, given: SearchEnvironment, families = FAMILIES): Promise<Campaign> {
@@ -53,12 +53,12 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const system = findSystem(options, catalogue);
   const systemOptions = asWritten(system.options, options.systemOptions);
   const { without = [], nemeses } = options;
-  const quarry = { ...options, systemOptions };
-  const hasClients = !hasCommands(quarry, catalogue);
-  const episodes = hasClients && (await hasCostlyStart(quarry, catalogue));
+  const givenOptions = { ...options, systemOptions };
+  const hasClients = !hasCommands(givenOptions, catalogue);
+  const episodes = hasClients && (await hasCostlyStart(givenOptions, catalogue));
   const sources = episodes ? SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name)) : [];
   requireFaultNames(without, catalogue, sources);
-  const drawer = new RunDrawer({ ...quarry, episodes }, catalogue, nemeses ? familiesWith(nemeses) : families);
+  const drawer = new RunDrawer({ ...givenOptions, episodes }, catalogue, nemeses ? familiesWith(nemeses) : families);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   if (hasClients) await drawer.firstPossible(options.seed);
@@ -76,8 +76,8 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);
   const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
   const hasTwins = hasClients && (await (await drawer.possible()).treason()) === 'twins';
-  const classics = hasClients && families === FAMILIES && { classics: unplayedClassics(hasTwins) };
-  const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...classics };
+  const scenarios = hasClients && families === FAMILIES && { classics: unplayedScenarios(hasTwins) };
+  const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...scenarios };
   const unwanted = without.map(
     (name) => `${sources.includes(name) ? 'the episodes of the source ' : ''}${name} (left out by --without)`,
   );

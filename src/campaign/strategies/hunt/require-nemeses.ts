@@ -12,7 +12,7 @@ const OPTION_SETS = 40;
 
 /** @throws AssayError unless the hunt can inject each entry of `--nemesis` */
 export async function requireNemeses(drawer: RunDrawer): Promise<void> {
-  const { nemeses, without = [], withTraitors } = drawer.target.quarry;
+  const { nemeses, without = [], withTraitors } = drawer.target.givenOptions;
   if (!nemeses) return;
   if (withTraitors && !nemeses.some(({ name }) => name === 'byzantine'))
     throw new AssayError('bad-argument', '--with-traitors needs the nemesis byzantine', 'Add byzantine to --nemesis.');
@@ -36,11 +36,11 @@ export async function requireNemeses(drawer: RunDrawer): Promise<void> {
 
 async function requirePossible(entry: ChosenNemesis, drawer: RunDrawer): Promise<void> {
   const { target } = drawer;
-  const { catalogue, quarry, system } = target;
+  const { catalogue, givenOptions, system } = target;
   const possible = await drawer.possible();
   const asInRun = ({ name, options }: ChosenNemesis) => ({
     name,
-    options: { ...(quarry.episodes && { episode: '1' }), ...options },
+    options: { ...(givenOptions.episodes && { episode: '1' }), ...options },
   });
   for (let seed = 0; seed < OPTION_SETS; seed++) {
     for (const each of new Set(chosenSchedules([entry], catalogue, new Random(seed)).flat()))
@@ -51,7 +51,7 @@ async function requirePossible(entry: ChosenNemesis, drawer: RunDrawer): Promise
   // This throws what `assay run` would: a wrong option, or a fault that the backend lacks.
   const kinds = (await plan(false)).nemeses.flatMap((each) => each.kinds);
   const text = withOptions(entry.name, entry.options);
-  const excluded = kinds.find((kind) => quarry.without?.includes(kind));
+  const excluded = kinds.find((kind) => givenOptions.without?.includes(kind));
   if (excluded)
     throw new AssayError(
       'bad-argument',

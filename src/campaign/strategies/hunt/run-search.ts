@@ -10,10 +10,10 @@ import { Avoidance } from './avoidance.js';
 import { causesOf, hasCause } from './causes.js';
 import type { Hunt, HuntedCluster, Search } from './clusters/hunted-cluster.js';
 import { followAssertion, stillRare } from './follow-ups/rare-assertions.js';
-import type { PlayedClassics } from './played-classics.js';
+import type { PlayedScenarios } from './played-scenarios.js';
 import { steadyRun } from './steady-runs.js';
 
-/** One run in this many has a lasting fault. The first comes just after the classics. */
+/** One run in this many has a lasting fault. The first comes just after the standard scenarios. */
 const STEADY_EVERY = 15;
 
 /** The share of the runs that go after a rare assertion, while there is any. */
@@ -28,7 +28,7 @@ const MOST_REDRAWS = 4;
 /** Weights and causes are judged by this many of the latest runs with new coverage. */
 const RECENT_LEADS = 24;
 
-/** Chooses runs that have no episodes: the classics, and then random runs and variations of those with new coverage. */
+/** Chooses runs that have no episodes: the standard scenarios, and then random runs and variations of those with new coverage. */
 export class RunSearch implements Search {
   private readonly avoidance: Avoidance;
   /** The coverage points that each lane has reached. */
@@ -39,7 +39,7 @@ export class RunSearch implements Search {
   constructor(
     private readonly hunt: Hunt,
     private readonly cluster: HuntedCluster,
-    private readonly classics: PlayedClassics,
+    private readonly scenarios: PlayedScenarios,
     record: CampaignRecord,
   ) {
     this.avoidance = new Avoidance(hunt, record, cluster.horizon.lanes, this.teaches.bind(this));
@@ -49,7 +49,7 @@ export class RunSearch implements Search {
   }
 
   async choose(number: number, seed: number): Promise<RunOptions> {
-    return (await this.classic(number, seed)) ?? (await this.steady(number, seed)) ?? this.guided(number, seed);
+    return (await this.scenario(number, seed)) ?? (await this.steady(number, seed)) ?? this.guided(number, seed);
   }
 
   learn(number: number, run: RunSummary): void {
@@ -78,16 +78,16 @@ export class RunSearch implements Search {
     });
   }
 
-  private async classic(number: number, seed: number): Promise<RunOptions | undefined> {
-    const possible = await this.classics.possible();
+  private async scenario(number: number, seed: number): Promise<RunOptions | undefined> {
+    const possible = await this.scenarios.possible();
     // Runs in real time measure in between, so their numbers say nothing.
     const next = possible.findIndex(({ name }) => this.hunt.state.classics?.unplayed.includes(name));
     const due =
       this.cluster.horizon.ahead === Infinity ? next >= 0 && possible.splice(next, 1)[0] : possible[number - 1];
     if (!due) return undefined;
-    const { run, families } = await this.hunt.drawer.drawClassic(due, seed);
+    const { run, families } = await this.hunt.drawer.drawScenario(due, seed);
     if ((await this.avoidance.of(number, seed, run)) !== run) return undefined;
-    this.classics.expect(number, families);
+    this.scenarios.expect(number, families);
     return run;
   }
 

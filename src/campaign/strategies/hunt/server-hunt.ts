@@ -1,6 +1,6 @@
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import { unplayedClassics } from '../../drawing/classics.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
+import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { SearchOptions } from '../../search.js';
 import type { Peek, Turn } from '../../strategy.js';
@@ -14,7 +14,7 @@ import { huntStrategy } from './hunt-strategy.js';
 export interface HuntedRuns {
   /** One for each run, from the first. They end only if the cluster does not start, or the time is up. */
   readonly turns: AsyncGenerator<Turn | 'wait'>;
-  /** After so many runs, each classic has had its turn. */
+  /** After so many runs, each standard scenario has had its turn. */
   readonly opening: number;
   /** Measures the pace if no run has. Returns false if that was interrupted. */
   measure(): Promise<boolean>;
@@ -27,7 +27,7 @@ export class ServerHunt {
   readonly ahead: number;
   private readonly hunt: Hunt;
 
-  /** @param record keeps which classics are still to be played */
+  /** @param record keeps which standard scenarios are still to be played */
   constructor(
     options: SearchOptions,
     private readonly record: CampaignRecord,
@@ -46,7 +46,7 @@ export class ServerHunt {
 
   async begin(peek: Peek): Promise<HuntedRuns> {
     const { drawer, hunt, record } = this;
-    record.classics ??= unplayedClassics((await (await drawer.possible()).treason()) === 'twins');
+    record.classics ??= unplayedScenarios((await (await drawer.possible()).treason()) === 'twins');
     hunt.state.classics = record.classics;
     const cluster = await simulatedServers(hunt);
     return {

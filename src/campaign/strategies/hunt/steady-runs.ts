@@ -9,8 +9,8 @@ const RATE = 10;
 
 /** The lasting faults that a hunt can add to this run. A user who chooses the nemeses gets none. */
 export function steadyFaultsFor({ target, kinds }: PossibleRuns, run: RunOptions): SteadyFault[] {
-  const { system, traits, quarry, catalogue } = target;
-  if (!traits.virtualTime || quarry.nemeses || target.hasNoLeader(run)) return [];
+  const { system, traits, givenOptions, catalogue } = target;
+  if (!traits.virtualTime || givenOptions.nemeses || target.hasNoLeader(run)) return [];
   const systemOptions = target.chosenOptions();
   return steadyFaults({ system, systemOptions, catalogue, kinds, nodes: run.nodes, isReal: false });
 }

@@ -137,8 +137,8 @@ function describe(tried: TriedFailure, after: Measurement, obstacle: string | un
 }
 
 function describeGone(tried: TriedFailure, after: Measurement): string {
-  const { passes, forTenth, isOtherCourse } = passesOf(after, beforeOf(tried));
-  const evidence = !isOtherCourse
+  const { passes, forTenth, hasOtherEvents } = passesOf(after, beforeOf(tried));
+  const evidence = !hasOtherEvents
     ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
     : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. Another ${tries(after.wide)} at a different pace passed too.`;
   const tenth = knowsRate(tried) ? ` ${describeTenth(passes, forTenth)}` : '';

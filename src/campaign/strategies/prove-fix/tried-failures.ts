@@ -14,7 +14,7 @@ import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { revisionOfStored } from '../../../run/record/corrections.js';
 import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
 import { setupOfRun, setupOfSchedule, withFailedOn } from '../../../run/record/setup.js';
-import { withSteps } from '../../changed/decisive-moment.js';
+import { withSteps } from '../../changed/triggering-situation.js';
 import { readFailingRun } from '../../shrink/attempt.js';
 import { endingAt } from '../../shrink/simpler-schedules.js';
 import { conclusionOf } from './conclude-tries.js';

@@ -6,7 +6,7 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
-import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
+import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { Violations } from '../../violations.js';
 import { ParallelRaftReader } from '../reader.js';
 import { Indexes } from './indexes.js';
@@ -240,9 +240,9 @@ class ParallelRaftSafety implements Checker {
       facts: { consumed: events, executions, overtaking, merges: merges.length, ...violations.byRule() },
       violations,
       ifInvalid: "ParallelRaft's safety properties are violated",
-      doubts: [
+      unknownReasons: [
         events === 0 && 'The trace is empty, so no property was checked.',
-        doubtMissingStarts(silent, consumed),
+        missingStartsReason(silent, consumed),
         executions === 0 && `The trace has ${consumed}, but no node executed an entry.`,
       ],
       ifValid: `ParallelRaft's safety properties hold over ${consumed}; ${overtaking === 0 ? 'no execution' : count(overtaking, 'execution')} overtook an earlier entry.`,

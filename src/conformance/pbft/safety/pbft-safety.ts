@@ -3,7 +3,7 @@ import type { RunEvent } from '../../../core/history/events.js';
 import type { TraceEvent } from '../../../core/history/trace.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
+import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { PbftReader } from '../reader.js';
 import { installState, stabilizeCheckpoint, takeCheckpoint } from './checkpoints.js';
 import { settleClaims } from './claims.js';
@@ -161,9 +161,9 @@ class PbftSafety implements Checker {
       facts,
       violations: findings.violations,
       ifInvalid: 'Not PBFT',
-      doubts: [
+      unknownReasons: [
         this.events === 0 && 'The trace is empty, so no rule was checked.',
-        doubtMissingStarts(silent, consumed),
+        missingStartsReason(silent, consumed),
         this.executed === 0 &&
           `No honest replica executed a request, so few rules were checked. The trace has ${count(this.events, 'event')}.`,
       ],

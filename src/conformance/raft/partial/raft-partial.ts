@@ -2,7 +2,7 @@ import type { PartialTraceResult } from '../../../core/contracts/trace-specifica
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { doubtForeignEvents, verdictOnTrace } from '../../verdict.js';
+import { foreignEventsReason, verdictOnTrace } from '../../verdict.js';
 import { Cluster } from './cluster.js';
 import { type At, contradict, type PartialContext, type Recorded } from './context.js';
 import {
@@ -290,9 +290,9 @@ export class RaftPartial {
       violations: findings.violations,
       marked: findings.marked(),
       ifInvalid: 'Not steps of Raft',
-      doubts: [
+      unknownReasons: [
         events === 0 && 'The trace is empty, so no step was checked.',
-        doubtForeignEvents(foreign, events, strangers),
+        foreignEventsReason(foreign, events, strangers),
         silent.length > 0 && `${silent.join(', ')} recorded nothing, so the trace (${consumed}) is incomplete.`,
         !findings.checkedAny && `The trace (${consumed}) has too little information to check any rule.`,
         cluster.leaders.size === 0 && `The trace (${consumed}) has no leader, so hardly any rule was checked.`,

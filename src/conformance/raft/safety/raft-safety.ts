@@ -4,7 +4,7 @@ import type { BuiltInStep } from '../../../core/history/trace.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
+import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { RaftReader } from '../reader.js';
 import { apply } from './apply.js';
 import { Cluster } from './cluster.js';
@@ -243,9 +243,9 @@ class RaftSafety implements Checker {
       violations,
       marked: this.timers?.findings.marked ?? [],
       ifInvalid: 'Not Raft',
-      doubts: [
+      unknownReasons: [
         this.events === 0 && 'The trace is empty, so no rule was checked.',
-        doubtMissingStarts(silent, consumed),
+        missingStartsReason(silent, consumed),
         cluster.highestCommit === 0 &&
           `No entry was committed in the trace, so hardly any rule was checked. The trace has ${consumed}.`,
       ],

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { FAULT_KINDS } from '../../ports/fault-kinds.js';
 import { CHANGE_STAGES } from '../../ports/membership.js';
-import type { Companion, PostStart, Ties, Volume } from '../companions.js';
+import type { Companion, PostStart, StartAndVolumes, Volume } from '../companions.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
 import type { ProgramNode } from '../program.js';
 import type {
@@ -251,7 +251,7 @@ const SERVER = {
   perNode: value(OBJECT),
 } satisfies Record<keyof ContainerNode | keyof GuestNode, Field>;
 
-const TIES_FIELDS = {
+const START_AND_VOLUME_FIELDS = {
   dependsOn: {
     ...OBJECT,
     is: "an object such as { init: 'completed' }",
@@ -288,7 +288,7 @@ const TIES_FIELDS = {
       required: ['name', 'path'],
     },
   },
-} satisfies Record<keyof Ties, Field>;
+} satisfies Record<keyof StartAndVolumes, Field>;
 
 /** What `perNode` may have for each node. */
 export const OWN_OF_NODE_FIELDS: Fields = {
@@ -297,7 +297,7 @@ export const OWN_OF_NODE_FIELDS: Fields = {
   ports: OBJECT,
   dataFolder: TEXT,
   hostNames: TEXTS,
-  ...TIES_FIELDS,
+  ...START_AND_VOLUME_FIELDS,
 };
 
 export const COMPANION_FIELDS = {
@@ -307,7 +307,7 @@ export const COMPANION_FIELDS = {
   hostNames: TEXTS,
   callUs: { schema: z.int().min(1).max(1000), is: 'a whole number of microseconds from 1 to 1000' },
   isIdle: FLAG,
-  ...TIES_FIELDS,
+  ...START_AND_VOLUME_FIELDS,
 } satisfies Record<keyof Companion<never, never>, Field>;
 
 export const CLIENT_PROGRAM_FIELDS = {

@@ -22,7 +22,7 @@ export type News =
 export type Journey<Result = void> = Generator<'on' | 'again', Result, News>;
 
 /** Where threads are to pause. See the order `drive`. */
-export interface Course {
+export interface PauseOrder {
   readonly traps?: Traps;
   readonly stepped?: number | undefined;
   readonly slice?: number;
@@ -54,7 +54,7 @@ export class Driver {
   }
 
   /** Lets the replay go on until its next news. */
-  *go({ traps = NO_TRAPS, stepped = 0, slice = 0, dropsSignal = false }: Course): Journey<News> {
+  *go({ traps = NO_TRAPS, stepped = 0, slice = 0, dropsSignal = false }: PauseOrder): Journey<News> {
     if (this.current) {
       if (traps !== this.traps) this.arm(this.program, traps);
       this.current.native.supervisor.wire.send('drive', { stepped, slice, dropsSignal });

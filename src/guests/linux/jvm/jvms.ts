@@ -56,7 +56,7 @@ export class Jvms {
       return files.length > 0 ? probesOf(files, { mainClass, packages }, this.build.probes) : undefined;
     } catch (error) {
       sight?.run.limits.add(`${UNSEEN} a JVM whose classes it failed to copy (${messageOf(error)}).`);
-      this.kernel.doubtReplay(`started without probes in its classes (${messageOf(error)})`);
+      this.kernel.warnOfReplay(`started without probes in its classes (${messageOf(error)})`);
       return undefined;
     }
   }
@@ -69,7 +69,7 @@ export class Jvms {
     try {
       return [...lean, ...archiveOptions(command, this.probes, { build, launch, view })];
     } catch (error) {
-      this.kernel.doubtReplay(`started without an archive of its classes (${messageOf(error)})`);
+      this.kernel.warnOfReplay(`started without an archive of its classes (${messageOf(error)})`);
       return lean;
     }
   }

@@ -1,4 +1,4 @@
-import { neighbourOf } from '../../../backends/ties/addresses.js';
+import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ANY, ANY_IPV6, bytesOfHost, FAMILY } from '../sockets/addresses.js';
 import { gatewayOf, interfacesOf } from '../sockets/interfaces.js';

@@ -1,5 +1,5 @@
 import { ANY, ANY_IPV6, isAny } from '../../../backends/sim/streams/wildcards.js';
-import { neighbourOf } from '../../../backends/ties/addresses.js';
+import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ERROR } from '../errno.js';
 

@@ -1,5 +1,5 @@
 import { LOOPBACK } from '../../../backends/sim/streams/tcp.js';
-import { neighbourOf } from '../../../backends/ties/addresses.js';
+import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
 import { ERROR } from '../errno.js';
 import type { Answer } from '../wire/messages.js';
 import { ANY, bytesOfHost, FAMILY, integers, packName, viewOf } from './addresses.js';

@@ -1,4 +1,4 @@
-import { neighbourOf } from '../../../backends/ties/addresses.js';
+import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
 import { ERROR } from '../errno.js';
 import type { Report } from '../wire/messages.js';
 import { bytesOfHost, FAMILY, hostOfBytes, integers, isLoopback, LOOPBACK_IPV6, viewOf } from './addresses.js';

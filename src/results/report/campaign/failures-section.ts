@@ -2,7 +2,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.js';
 import { nameOf } from '../../verdict/failure.js';
 import { describeComeback } from '../../verdict/findings.js';
-import { byCause, type CountedFailure } from '../../verdict/sightings.js';
+import { byCause, type CountedFailure } from '../../verdict/occurrences.js';
 import { describeAlsoFound, describeSign, describeVariants } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';

@@ -1,5 +1,5 @@
 import { count } from '../../../core/kernel/count.js';
-import type { Count, Doubt } from '../../store/campaign-record.js';
+import type { Count, UnknownReason } from '../../store/campaign-record.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import type { Tally } from '../../verdict/tally.js';
 import { UNKNOWNS } from '../../verdict/unknowns.js';
@@ -19,7 +19,7 @@ export function describeUnknownRuns(row: Count): string {
 /** "undecided (linearizability)" */
 export function describeReason(
   { reason = 'undecided', checker = 'evidence' }: Count,
-  words: Partial<Record<Doubt['reason'], string>> = {},
+  words: Partial<Record<UnknownReason['reason'], string>> = {},
 ): string {
   return `${words[reason] ?? UNKNOWNS[reason].words}${checker === 'evidence' ? '' : ` (${checker})`}`;
 }

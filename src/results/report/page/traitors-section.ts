@@ -28,7 +28,7 @@ function scriptedTable(traitors: readonly TraitorPeriod[], endUs: number): Marku
   const rows = traitors.map(
     ({ node, behaviour, against, fromUs, toUs, confirmed, misdeeds }) => html`<tr>
 <th scope="row"><span class="traitor-name">${node}</span></th>
-<td data-label="behaviour">${behaviour}${doubt(confirmed)}</td>
+<td data-label="behaviour">${behaviour}${caveat(confirmed)}</td>
 <td data-label="against">${against.join(' ')}</td>
 ${timeCells({ fromUs, toUs }, endUs)}
 <td class="number" data-label="misdeeds">${grouped(misdeeds)}</td></tr>`,
@@ -42,7 +42,7 @@ function twinsTable({ twins, endUs }: RunView): Markup {
   const rows = twins.flatMap((life) =>
     life.sides.map(
       (sides) => html`<tr>
-<th scope="row" class="nowrap"><span class="traitor-name">${life.node}</span> <span class="traitor-name twin">${twinOf(life.node)}</span>${doubt(life.confirmed)}</th>
+<th scope="row" class="nowrap"><span class="traitor-name">${life.node}</span> <span class="traitor-name twin">${twinOf(life.node)}</span>${caveat(life.confirmed)}</th>
 <td data-label="heard ${life.node}">${sides.withOriginal.join(' ') || 'no node'}</td>
 <td data-label="heard ${twinOf(life.node)}">${sides.withTwin.join(' ') || 'no node'}</td>
 ${timeCells(sides, endUs)}
@@ -58,7 +58,7 @@ ${timeCells(sides, endUs)}
 function amnesiaTable(periods: readonly TraitorPeriod[]): Markup {
   const rows = periods.map(
     (period) => html`<tr>
-<th scope="row"><span class="traitor-name">${period.node}</span>${doubt(period.confirmed)}</th>
+<th scope="row"><span class="traitor-name">${period.node}</span>${caveat(period.confirmed)}</th>
 <td class="nowrap" data-label="disk copied">${formatTime(period.fromUs, 10_000)}</td>
 <td class="nowrap" data-label="restarted from the copy">${period.toUs === null ? 'never' : formatTime(period.toUs, 10_000)}</td>
 <td data-label="effect">${describeDeeds(period)}</td></tr>`,
@@ -74,6 +74,6 @@ function timeCells({ fromUs, toUs }: Pick<TraitorPeriod, 'fromUs' | 'toUs'>, end
 <td class="nowrap" data-label="to">${toUs === null ? 'the end' : formatTime(toUs, 10_000)}<div class="checkfacts">for ${formatDuration((toUs ?? endUs) - fromUs)}</div></td>`;
 }
 
-function doubt(isConfirmed: boolean): Markup | undefined {
+function caveat(isConfirmed: boolean): Markup | undefined {
   return isConfirmed ? undefined : html` ${verdictBadge('unknown', 'not confirmed')}`;
 }

@@ -3,13 +3,13 @@ import { showTime } from '../../../core/kernel/units.js';
 import type { Unusual, UnusualSign } from '../../store/unusual.js';
 import {
   describeBasis,
-  describeDoubt,
   describeOptions,
   describeRarity,
-  doubtfulOf,
+  describeSignCaveat,
   functionName,
   lastResortOf,
   leadsOf,
+  weakSignsOf,
 } from '../../words/describe-unusual.js';
 import { debugCommand } from '../debug-command.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -39,22 +39,22 @@ export function unusualPart(unusual: Unusual | undefined, name?: string): Markup
 }
 
 function comparison(unusual: Unusual, page: Page = {}): Markup {
-  const [basis, leads, doubtful] = [describeBasis(unusual), leadsOf(unusual), doubtfulOf(unusual)];
+  const [basis, leads, weak] = [describeBasis(unusual), leadsOf(unusual), weakSignsOf(unusual)];
   const more =
     unusual.more > 0 ? html`<p class="checkfacts">This list leaves out ${grouped(unusual.more)} more.</p>` : undefined;
   return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, page)}
 ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
-${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'weaker hint')}</summary>${table(doubtful, unusual, page)}${more}</details>` : more}`;
+${weak.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(weak.length, 'weaker hint')}</summary>${table(weak, unusual, page)}${more}</details>` : more}`;
 }
 
 function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTimeline }: Page): Markup | undefined {
   if (signs.length === 0) return undefined;
   const rows = signs.map((sign) => {
-    const doubt = describeDoubt(sign);
+    const caveat = describeSignCaveat(sign);
     const command = debug && `${debug} ${momentOf(sign)}`;
     return html`<tr><td class="nowrap">${showTime(sign.timeUs)}${hasTimeline ? html` <button type="button" class="show" data-jump="${sign.timeUs - AROUND_US},${sign.timeUs + AROUND_US}">Show</button>` : undefined}</td><td>${sign.node}</td>
 <th scope="row" style="font-weight:400">${sign.kind === 'line' ? line(sign) : entry(sign)}</th>
-<td>${describeRarity(sign, unusual)}${doubt && html`<div class="checkfacts">${doubt}</div>`}${command && html`<div><button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button></div>`}</td></tr>`;
+<td>${describeRarity(sign, unusual)}${caveat && html`<div class="checkfacts">${caveat}</div>`}${command && html`<div><button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button></div>`}</td></tr>`;
   });
   return html`<table class="stack" style="margin-bottom:14px"><thead><tr><th scope="col">First</th><th scope="col">Node</th><th scope="col">Log line or function, before the violation</th><th scope="col" style="width:24%">Seen</th></tr></thead><tbody>${rows}</tbody></table>`;
 }

@@ -146,7 +146,7 @@ it('has no room while too much is under way, and names the sender', async () => 
   expect(carrier.hasRoom()).toBe(false);
   expect((await sending).order).toEqual([0, 1]);
   expect(carrier.hasRoom()).toBe(true);
-  expect(carrier.findings()).toMatchObject([{ isDoubt: true, text: expect.stringMatching(/^n2 sent 1.2 MB/) }]);
+  expect(carrier.findings()).toMatchObject([{ makesUnknown: true, text: expect.stringMatching(/^n2 sent 1.2 MB/) }]);
 });
 
 it('a late request reaches its node after its client has given up', async () => {

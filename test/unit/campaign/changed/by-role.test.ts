@@ -5,7 +5,7 @@ import type { RunEvent } from '../../../../src/core/history/events.js';
 import { nodesOf } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { Course } from '../../../../src/run/record/course.js';
+import { RunEvents } from '../../../../src/run/record/run-events.js';
 import { performTrial } from '../../../../src/run/trial.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';
 
@@ -25,16 +25,16 @@ function runWith(...faults: ScheduledFault[]) {
 it('with other timings, an operation and a fault that met the leader meet whoever leads', async () => {
   const leaders = new Set<unknown>();
   for (let number = 1; number <= 4; number++) {
-    const course = new Course();
+    const runEvents = new RunEvents();
     const answered: unknown[] = [];
     const onEvent = (event: RunEvent) => {
-      course.onEvent(event);
+      runEvents.onEvent(event);
       if (event.kind === 'ok') answered.push(event.node);
     };
     const run = independent(runWith(pause('n1', 500_000, { leader: 'n1' })), number);
     await performTrial(run, { ...environment, onEvent });
-    const leader = course.leaders.at(course.startUs);
-    expect([answered[0], ...course.injections.flatMap(({ fault }) => nodesOf(fault))]).toEqual([leader, leader]);
+    const leader = runEvents.leaders.at(runEvents.startUs);
+    expect([answered[0], ...runEvents.injections.flatMap(({ fault }) => nodesOf(fault))]).toEqual([leader, leader]);
     leaders.add(leader);
   }
   expect(leaders.size).toBeGreaterThan(1);
@@ -54,10 +54,10 @@ it('a try reaches its moment only after the election and the operation that the 
 });
 
 it('a try says nothing if one of its faults did not come', async () => {
-  const course = new Course();
-  const record = await performTrial(runWith(), { ...environment, onEvent: course.onEvent });
-  expect(tryOf(record, course, FAILURE)).toEqual({ outcome: 'passed' });
-  expect(tryOf({ ...record, options: runWith(pause('n1', 500_000, {})) }, course, FAILURE)).toEqual({
+  const runEvents = new RunEvents();
+  const record = await performTrial(runWith(), { ...environment, onEvent: runEvents.onEvent });
+  expect(tryOf(record, runEvents, FAILURE)).toEqual({ outcome: 'passed' });
+  expect(tryOf({ ...record, options: runWith(pause('n1', 500_000, {})) }, runEvents, FAILURE)).toEqual({
     outcome: 'missed',
     why: expect.stringMatching(/^the fault "pause .*" did not happen$/),
   });

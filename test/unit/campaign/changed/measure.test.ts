@@ -68,7 +68,7 @@ describe('a changed build', () => {
     expect((await measureNew(RUN, clean, rare)).tries).toBe(40);
   });
 
-  it('that takes another course is fixed only if it does not fail at another pace either', async () => {
+  it('that has other events is fixed only if it does not fail at another pace either', async () => {
     const fixed = build(() => 'diverted');
     expect(await measureNew(RUN, fixed, SURE)).toMatchObject({ diverted: 8, wide: 8, conclusion: 'gone' });
     const slower = build((kind, number) => (kind === 'wide' && number === 6 ? 'failed' : 'diverted'));

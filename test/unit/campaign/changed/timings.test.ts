@@ -154,10 +154,10 @@ it('the new build gets wide tries only if that is the shorter way', async () => 
 
 it('passes are compared with the old rate among the same kind of tries', async () => {
   const before = { failed: 4, reached: 4, diverted: 16 };
-  expect(lacking({ reached: 1, diverted: 2, wide: 4 }, before)).toEqual({ sameCourse: 7, otherCourse: 37 + 36 });
+  expect(lacking({ reached: 1, diverted: 2, wide: 4 }, before)).toEqual({ sameEvents: 7, otherEvents: 37 + 36 });
   expect([0, 40].map((paced) => passesOf({ reached: 8, diverted: 32, wide: paced }, before))).toEqual([
-    { passes: 8, forTenth: 44, isOtherCourse: false },
-    { passes: 40, forTenth: 228, isOtherCourse: true },
+    { passes: 8, forTenth: 44, hasOtherEvents: false },
+    { passes: 40, forTenth: 228, hasOtherEvents: true },
   ]);
   const diverting = build(() => 'diverted');
   await measureToTenth(RUN, diverting, SURE, 8);

@@ -4,8 +4,8 @@ import { OwnWorkload } from '../../../../src/checkers/test-commands/own-workload
 it.each([
   ['client', 0],
   ['n1', 1],
-])('an assertion of %s leaves %i doubts that a workload runs', (node, doubts) => {
+])('an assertion of %s leaves %i reasons to doubt that a workload runs', (node, unknownReasons) => {
   const own = new OwnWorkload(true, ['client']);
   own.observe({ kind: 'assertion', timeUs: 0, node, type: 'Sometimes', message: 'elected', outcome: 'true' });
-  expect(own.doubts()).toHaveLength(doubts);
+  expect(own.unknownReasons()).toHaveLength(unknownReasons);
 });

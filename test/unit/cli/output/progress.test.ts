@@ -70,7 +70,7 @@ describe('progress', () => {
     for (const text of written) expect(text).toMatch(/^[\x20-\x7e·]+\n$/u);
   });
 
-  it('counts the steps of sequences, whose length no time limit tells', () => {
+  it('counts the steps of scripted scenarios, whose length no time limit tells', () => {
     expect(describeProgress({ ...PROGRESS, steps: { begun: 7, of: 30 } })).toMatch(/^load 12 s, step 7 of 30 ·/);
   });
 

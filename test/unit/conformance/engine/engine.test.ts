@@ -172,7 +172,7 @@ describe('the engine', () => {
     expect(judge(ROUND, { events }).summary).toContain('the specification has no variable held');
   });
 
-  it('fails as a harness if the mapping throws, and doubts events that it does not know', () => {
+  it('fails as a harness if the mapping throws, and is inconclusive with events that it does not know', () => {
     expect(judge(ROUND, { events: { Pass: (node) => node.take('Give') } }).summary).toMatch(
       /failed: at event 1 of a \(Pass\), it \(engine.test.ts:\d+\) threw: token has no action or handler Give/,
     );

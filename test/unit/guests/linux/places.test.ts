@@ -116,7 +116,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   );
 
   inTurn(it.skipIf(lacksTool('go')))(
-    "Go's tables are read wherever they prove to be, and any doubt is said",
+    "Go's tables are read wherever they prove to be, and any uncertainty is said",
     async () => {
       const file = await built('tables', 'go', '-ldflags=-s -w');
       const [elf, original] = [Elf.open(file) as Elf, readFileSync(file)];

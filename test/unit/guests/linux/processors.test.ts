@@ -32,7 +32,7 @@ describe.skipIf(await lacksSupervisor())('the processors of a node', () => {
     inTurn(it.skipIf(lacksTool(tool)))(`run threads in the same order for a seed: ${tool}`, async () => {
       const program = await loadGuest(await buildWith(tool, 'workers', folder));
       const first = await outcomeOf(program, 1, { processors: 4 });
-      expect([first.end?.exitCode, first.doubts]).toEqual([0, []]);
+      expect([first.end?.exitCode, first.replayWarnings]).toEqual([0, []]);
       expect(await outcomeOf(program, 1, { processors: 4 })).toEqual(first);
     });
   }

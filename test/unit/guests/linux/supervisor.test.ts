@@ -208,9 +208,9 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     });
 
     inTurn(it)('is preempted in any other loop too, and the run says where it may not replay', async () => {
-      const { log, doubts } = await outcomeOf(await act('spin', 'hash'), 1);
+      const { log, replayWarnings } = await outcomeOf(await act('spin', 'hash'), 1);
       expect(log).toEqual([expect.stringMatching(/^raised after/)]);
-      expect(doubts).toEqual([expect.stringMatching(/^computed for seconds .* at (spin|main) \(acts\+0x/)]);
+      expect(replayWarnings).toEqual([expect.stringMatching(/^computed for seconds .* at (spin|main) \(acts\+0x/)]);
     });
 
     it("gets the processor's random numbers, its counter and its keys from the seed", async () => {

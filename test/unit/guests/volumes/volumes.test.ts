@@ -16,11 +16,11 @@ import { inTurn, restInTurn } from '../../../support/turns.js';
 const bash = (script: string) => ['bash', '-c', script];
 const perl = (script: string) => ['perl', '-e', script];
 const at = (path: string, isReadOnly = false) => ({ volumes: [{ name: 'v', path, isReadOnly }] });
-const machine = (ties: object, script?: string) => ({
+const machine = (startAndVolumes: object, script?: string) => ({
   program: 'bash',
   callUs: 1,
   command: script && bash(script),
-  ...ties,
+  ...startAndVolumes,
 });
 
 /** Listens 100 ms after its start. */

@@ -85,7 +85,7 @@ describe('each step of a story in the page', () => {
     expect(commandsOf(record)).toEqual([1, 2].map((step) => `npx --no assay debug 'my results/run' --at step:${step}`));
   });
 
-  it('has none if a replay takes another course', () => {
+  it('has none if a replay has other events', () => {
     expect(commandsOf({ ...record, options: { ...record.options, backend: 'docker' } })).toEqual([]);
     expect(commandsOf({ ...record, reproduced: false })).toEqual([]);
   });

@@ -7,7 +7,7 @@ import type {
   Count,
   FoundFailure,
 } from '../../../../src/results/store/campaign-record.js';
-import type { Sighting } from '../../../../src/results/store/sightings.js';
+import type { FailureOccurrence } from '../../../../src/results/store/occurrences.js';
 import { causeOf, causesOf, changesSince, describeChanges } from '../../../../src/results/verdict/causes.js';
 import { caveatsOf, caveatsOfRun, lacksExample, sumOfCaveats } from '../../../../src/results/verdict/caveats.js';
 import {
@@ -19,7 +19,12 @@ import {
   verdictWithout,
 } from '../../../../src/results/verdict/known.js';
 import { describeNeverTaken, neverTakenIn, neverTakenInAll } from '../../../../src/results/verdict/never-taken.js';
-import { causeAmong, isApart, sightingOf, sumOfSightings } from '../../../../src/results/verdict/sightings.js';
+import {
+  causeAmong,
+  isApart,
+  occurrenceOfFailure,
+  sumOfOccurrences,
+} from '../../../../src/results/verdict/occurrences.js';
 import { cameWith, countTriggers, triggerOf } from '../../../../src/results/verdict/triggers.js';
 import { runsOfUnaccepted, withBugs } from '../../../../src/results/verdict/with-bugs.js';
 import { bug, CRASH, LOST, schedule, stateWith } from '../../campaign/bugs/sample-bugs.js';
@@ -155,7 +160,7 @@ describe('known failures', () => {
 
 describe('the triggers of a failure', () => {
   const counts = (near: number, closest: number, name = 'cut') => ({ times: 12, triggers: [{ name, near, closest }] });
-  const sighting = (rule: string, more: Partial<Sighting> = {}): Sighting => ({
+  const occurrence = (rule: string, more: Partial<FailureOccurrence> = {}): FailureOccurrence => ({
     rule,
     checker: 'own',
     headline: '',
@@ -191,7 +196,7 @@ describe('the triggers of a failure', () => {
       'power',
     ]);
     expect([6, 5].map((near) => cameWith(counts(near, 0), 'cut'))).toEqual([true, false]);
-    const [own, other] = [sighting('A'), sighting('B', counts(5, 5))];
+    const [own, other] = [occurrence('A'), occurrence('B', counts(5, 5))];
     expect([isApart(own, [other]), isApart(own, [own]), isApart(own, []), isApart(other, [own])]).toEqual([
       true,
       false,
@@ -201,27 +206,30 @@ describe('the triggers of a failure', () => {
   });
 
   it('lead to the first cause, and count less than what came right before at its node', () => {
-    const last = sighting('D', { runs: 1, beside: ['A', 'C'], atOnce: ['C'] });
-    const all = [sighting('A'), sighting('B'), sighting('C', { beside: ['B'] }), last];
+    const last = occurrence('D', { runs: 1, beside: ['A', 'C'], atOnce: ['C'] });
+    const all = [occurrence('A'), occurrence('B'), occurrence('C', { beside: ['B'] }), last];
     expect(causeAmong(last, all)?.rule).toBe('B');
     expect(causeAmong({ ...last, runs: 3 }, all)).toBeUndefined();
   });
 
   it('are kept apart for each place, and must cover all its runs', () => {
-    const sightings = sumOfSightings([sighting('A'), sighting('A', { place: 'x' }), sighting('A')]);
-    expect(sightings.map(({ runs }) => runs)).toEqual([4, 2]);
+    const occurrences = sumOfOccurrences([occurrence('A'), occurrence('A', { place: 'x' }), occurrence('A')]);
+    expect(occurrences.map(({ runs }) => runs)).toEqual([4, 2]);
     expect(
-      [sighting('A', { runs: 4 }), sighting('A', { runs: 5 }), sighting('A', { place: 'x' })].map(
-        (each) => sightingOf(each, { sightings })?.runs,
+      [occurrence('A', { runs: 4 }), occurrence('A', { runs: 5 }), occurrence('A', { place: 'x' })].map(
+        (each) => occurrenceOfFailure(each, { sightings: occurrences })?.runs,
       ),
     ).toEqual([4, undefined, 2]);
   });
 
   it('or an earlier failure make its offered entry specific', () => {
-    const offered = (own: Partial<Sighting>, failure?: Partial<FoundFailure>, first = {}) => {
-      const sightings = [sighting('A', { runs: 9, ...first }), sighting('B', { behind: ['A'], ...own })];
+    const offered = (own: Partial<FailureOccurrence>, failure?: Partial<FoundFailure>, first = {}) => {
+      const occurrences = [occurrence('A', { runs: 9, ...first }), occurrence('B', { behind: ['A'], ...own })];
       const entry = offeredEntries(
-        campaignWith({ sightings, failures: failure && [found({ rule: 'B', checker: 'own', ...failure })] }),
+        campaignWith({
+          sightings: occurrences,
+          failures: failure && [found({ rule: 'B', checker: 'own', ...failure })],
+        }),
       ).at(-1);
       return [entry?.after, entry?.with, entry?.reason && 'explained'].filter(Boolean).join(' ');
     };

@@ -5,16 +5,16 @@ import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { type CheckResult, idleChecker } from '../../../../src/core/contracts/checker.js';
 import type { CampaignRun, Count } from '../../../../src/results/store/campaign-record.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
-import { doubtOf } from '../../../../src/results/verdict/doubt.js';
 import { decidingRun, judge } from '../../../../src/results/verdict/judge.js';
 import { worstFirst } from '../../../../src/results/verdict/run-verdict.js';
 import {
   describeStop,
   describeTally,
   describeUnknown,
-  doubtOfListed,
   tallyOf,
+  unknownReasonOfListed,
 } from '../../../../src/results/verdict/tally.js';
+import { unknownReasonOf } from '../../../../src/results/verdict/unknown-reason.js';
 import { mayRepeat } from '../../../../src/results/verdict/unknowns.js';
 import { imaginaryPool } from '../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
@@ -51,7 +51,7 @@ describe('an undecided check', () => {
   it('is one of safety by the class of its checker, unless it had too little to check or says otherwise', () => {
     const checkers = [idleChecker('safe', ''), { ...idleChecker('live', ''), class: 'liveness' as const }];
     const isSafety = (own: CheckResult, ok = 1) =>
-      doubtOf(runWith(applyReasons([own], { checkers }), { counts: { ...COUNTS, ok } }))?.isSafety;
+      unknownReasonOf(runWith(applyReasons([own], { checkers }), { counts: { ...COUNTS, ok } }))?.isSafety;
     expect([unknown('safe'), unknown('crashes')].map((each) => isSafety(each))).toEqual([true, true]);
     for (const each of [unknown('live'), unknown('safe', { isSafety: false }), { ...THIN, checker: 'safe' }])
       expect(isSafety(each)).toBeUndefined();
@@ -60,8 +60,8 @@ describe('an undecided check', () => {
 
   it('of safety is not hidden by another, and its run is stored', () => {
     const run = runWith([THIN, unknown('live'), GAVE_UP]);
-    expect(doubtOf(run)?.checker).toBe('linearizability');
-    expect(doubtOf(runWith([GAVE_UP, NOT_BACK]))?.reason).toBe('node-not-back');
+    expect(unknownReasonOf(run)?.checker).toBe('linearizability');
+    expect(unknownReasonOf(runWith([GAVE_UP, NOT_BACK]))?.reason).toBe('node-not-back');
     const request = { title: '', options: RUN, keeps: { unless: [] } };
     expect([run, runWith([NOT_BACK]), runWith([THIN])].map((each) => readingOf(each, request, false).isKept)).toEqual([
       true,
@@ -71,7 +71,7 @@ describe('an undecided check', () => {
   });
 
   it('of safety in one of many runs gives a hunt the exit code 2, and a link to that run', async () => {
-    const gaveUp = { verdict: 'unknown', doubt: doubtOf(runWith([GAVE_UP])), runId: 'stored' } as const;
+    const gaveUp = { verdict: 'unknown', doubt: unknownReasonOf(runWith([GAVE_UP])), runId: 'stored' } as const;
     const pool = imaginaryPool(
       1,
       () => 'valid',
@@ -88,14 +88,14 @@ describe('an undecided check', () => {
 
 it('an error is the reason of a run, unless overload made its start late', () => {
   const late = unknown('start', { reason: 'overloaded' });
-  const reasonOf = (code: string) => doubtOf(runWith([THIN, late], { error: { code, message: code } }));
+  const reasonOf = (code: string) => unknownReasonOf(runWith([THIN, late], { error: { code, message: code } }));
   expect(['spun', 'harness', 'not-ready'].map(reasonOf)).toEqual([
     { reason: 'spun', summary: 'spun' },
     { reason: 'harness', summary: 'harness' },
     { reason: 'overloaded', checker: 'start', summary: 'Of start.' },
   ]);
-  expect(doubtOf(runWith([]))).toEqual({ reason: 'harness', summary: 'the run did not finish' });
-  expect(doubtOf(runWith([check('a')]))).toBeUndefined();
+  expect(unknownReasonOf(runWith([]))).toEqual({ reason: 'harness', summary: 'the run did not finish' });
+  expect(unknownReasonOf(runWith([check('a')]))).toBeUndefined();
 });
 
 it('the run that decides is a violation, or else an unknown one that is not tolerated', () => {
@@ -148,7 +148,8 @@ describe('the tally of a campaign that lists its runs', () => {
   });
 
   it('infers the reasons that older versions did not store', () => {
-    const old = (checks: CheckResult[], more = {}) => doubtOfListed(listed(checks, { doubt: undefined, ...more }));
+    const old = (checks: CheckResult[], more = {}) =>
+      unknownReasonOfListed(listed(checks, { doubt: undefined, ...more }));
     expect([
       old([THIN]),
       old([THIN], { probeFailed: true }),

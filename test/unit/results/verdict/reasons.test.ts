@@ -26,7 +26,7 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     const checks = applyReasons(await CASES[reason].hit(), {});
     const { effect } = REASONS[reason];
     expect(checks.find(isMarked), JSON.stringify(checks.map(({ summary }) => summary))).toMatchObject({
-      verdict: effect === 'doubted' ? 'unknown' : 'valid',
+      verdict: effect === 'inconclusive' ? 'unknown' : 'valid',
       ...(effect === 'unproven' && { caveat: 'warning' }),
     });
     const { record, lines } = await huntChecks([

@@ -64,7 +64,7 @@ it('a step that Quint refuses survives all later trouble', () => {
   return expectToSurvive(fileChecker(parseFile({ quint }, 'mine'), { nodes: ['n1'], inOrder: true }), [turn]);
 });
 
-it('a loss is doubted if the client program gave two answers to the read that shows it', async () => {
+it('a loss is inconclusive if the client program gave two answers to the read that shows it', async () => {
   const lost = await checkEvents([...ADD, phase(3, 'final'), ...read(5, [])], [lostElements()], 1000);
   expect(applyReasons([...lost, failedClient('contradiction', 5000)], {})[0]?.verdict).toBe('unknown');
 });

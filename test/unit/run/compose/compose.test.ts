@@ -113,14 +113,14 @@ describe('a service', () => {
   it('gets mounted texts as files, and a volume as its data folder', () => {
     const mounts =
       './a.conf:/etc/a.conf, ./conf:/conf:ro, ./logs:/logs, ./bin:/bin/a, { type: volume, source: d, target: /data/ }';
-    const { files, dataFolder, ties, leftOut } = only(`volumes: [${mounts}, ./no.conf:/no.conf]`, {
+    const { files, dataFolder, startAndVolumes, leftOut } = only(`volumes: [${mounts}, ./no.conf:/no.conf]`, {
       'a.conf': 'a',
       'conf/x/b': 'b',
       bin: '\0',
     });
     expect(files).toMatchObject({ '/etc/a.conf': { text: 'a' }, '/conf/x/b': { text: 'b' } });
     expect(dataFolder).toBe('/data');
-    expect(ties).toEqual({ volumes: [{ name: 'host-logs', path: '/logs' }] });
+    expect(startAndVolumes).toEqual({ volumes: [{ name: 'host-logs', path: '/logs' }] });
     expect(leftOut.map((line) => line.split(':')[0])).toEqual(['./bin at /bin/a', './no.conf at /no.conf']);
   });
 
@@ -305,13 +305,17 @@ describe('without an adapter', () => {
   });
 });
 
-describe('the ties', () => {
+describe('the start order and shared volumes', () => {
   const image = 'i';
   const healthcheck = { test: ['CMD', 'ok'] };
 
-  function tiesOf(services: Readonly<Record<string, object>>, files?: Files) {
+  function startAndVolumesOf(services: Readonly<Record<string, object>>, files?: Files) {
     const { members, companions, leftOut, lacks } = cluster(JSON.stringify({ services }), files, {}, ['db']);
-    return { ...Object.fromEntries([...members, ...companions].map(({ id, ties }) => [id, ties])), leftOut, lacks };
+    return {
+      ...Object.fromEntries([...members, ...companions].map(({ id, startAndVolumes }) => [id, startAndVolumes])),
+      leftOut,
+      lacks,
+    };
   }
 
   it('have what each service waits for, and the health checks that this takes', () => {
@@ -323,7 +327,7 @@ describe('the ties', () => {
       off: { image, profiles: ['p'] },
     };
     const node = { dependsOn: { init: 'completed' }, healthCheck: ['ok'] };
-    expect(tiesOf(services)).toEqual({
+    expect(startAndVolumesOf(services)).toEqual({
       n1: node,
       n2: node,
       init: {},
@@ -336,7 +340,7 @@ describe('the ties', () => {
 
   it('wait only for the start of a service whose health check is turned off, and say so', () => {
     expect(
-      tiesOf({
+      startAndVolumesOf({
         db: { image, healthcheck: { test: ['NONE'] } },
         app: { image, depends_on: { db: { condition: 'service_healthy' } } },
       }),
@@ -351,7 +355,7 @@ describe('the ties', () => {
       db: { image, volumes: ['./data/one:/data', 'certs:/certs:ro'] },
       job: { image, volumes: ['./data:/all:ro', 'certs:/out', '/scratch'] },
     };
-    expect(tiesOf(services)).toMatchObject({
+    expect(startAndVolumesOf(services)).toMatchObject({
       n1: {
         volumes: [
           { name: 'host-data-one', path: '/data' },
@@ -371,7 +375,7 @@ describe('the ties', () => {
 
   it("share a folder that holds no node's data, although Git has a file in it", () => {
     const services = { db: { image, scale: 2, volumes: ['./ready:/ready', '/own'] } };
-    expect(tiesOf(services, { 'ready/DO_NOT_REMOVE': '' })).toMatchObject({
+    expect(startAndVolumesOf(services, { 'ready/DO_NOT_REMOVE': '' })).toMatchObject({
       n2: { volumes: [{ name: 'host-ready', holdsNoData: true }] },
       lacks: [],
     });
@@ -379,7 +383,7 @@ describe('the ties', () => {
 
   it('share a folder of reports also if an earlier `docker compose up` has filled it', () => {
     const service = { image, volumes: ['./out:/var/report'] };
-    expect(tiesOf({ db: { image }, a: service, b: service }, { 'out/old.bin': '\0' })).toMatchObject({
+    expect(startAndVolumesOf({ db: { image }, a: service, b: service }, { 'out/old.bin': '\0' })).toMatchObject({
       b: { volumes: [{ name: 'host-out', path: '/var/report' }] },
       leftOut: ['the content of ./out: /var/report starts empty (a, b)'],
     });
@@ -398,11 +402,11 @@ describe('the ties', () => {
       'the address fd00::2, which is an IPv6 address: use a host name instead (db)',
     ],
   ])('of %j lack %s', (services, line) => {
-    expect(tiesOf(services).lacks).toEqual([line]);
+    expect(startAndVolumesOf(services).lacks).toEqual([line]);
   });
 
   it('keep two folders apart whose names differ only in what a volume cannot be called', () => {
-    expect(tiesOf({ db: { image }, a: { image, volumes: ['./x/y:/one', './x-y:/other'] } })).toMatchObject({
+    expect(startAndVolumesOf({ db: { image }, a: { image, volumes: ['./x/y:/one', './x-y:/other'] } })).toMatchObject({
       a: { volumes: [{ name: 'host-x-y' }, { name: 'host-x-y_' }] },
     });
   });
@@ -415,7 +419,7 @@ describe('the ties', () => {
       'workload-2': { hostNames: ['p-workload-2'] },
       'clients-companion': { hostNames: [] },
     });
-    expect(tiesOf(services).leftOut).toContain('a second machine with the host name workload (workload)');
+    expect(startAndVolumesOf(services).leftOut).toContain('a second machine with the host name workload (workload)');
   });
 });
 

@@ -25,17 +25,17 @@ describe('the verdict paragraph', () => {
 
   it('names the cause, what was run, the error of the harness, the other checks, and then a quoted log', () => {
     const error = { code: 'not-ready', message: 'n2 ended\nThe last lines:\n  ready' };
-    const doubt = check('evidence', 'unknown');
+    const inconclusive = check('evidence', 'unknown');
     const told = (verdict: Verdict, checks: CheckResult[]) =>
       narrate({ options, verdict, checks, counts, error }, 60_000_000);
     const ran = expect.stringMatching(/^5 nodes of raft \(sim, seed \d+\) served 1 operation of/);
-    expect(told('invalid', [doubt, check('crashes', 'invalid')])).toEqual([
+    expect(told('invalid', [inconclusive, check('crashes', 'invalid')])).toEqual([
       'crashes is invalid.',
       ran,
       'Assay stopped: n2 ended.',
       'evidence is unknown.',
     ]);
-    expect(told('unknown', [doubt])).toEqual([
+    expect(told('unknown', [inconclusive])).toEqual([
       'The run did not finish.',
       'Assay stopped: n2 ended.',
       ran,

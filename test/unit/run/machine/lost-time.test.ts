@@ -5,8 +5,8 @@ import { Health } from '../../../../src/checkers/liveness/health.js';
 import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
-import { doubtOf } from '../../../../src/results/verdict/doubt.js';
 import { withLateStartsExcused } from '../../../../src/results/verdict/slow-service.js';
+import { unknownReasonOf } from '../../../../src/results/verdict/unknown-reason.js';
 import { LostTime } from '../../../../src/run/machine/lost-time.js';
 
 afterEach(() => {
@@ -78,11 +78,11 @@ it('an excuse says how much time was lost, and covers no violation that is more 
 it.each([
   [40, 'overloaded'],
   [5, 'harness'],
-])('with a lag of %i ms, a node that starts too late leaves the doubt %s', (lagMs, reason) => {
+])('with a lag of %i ms, a node that starts too late makes the run unknown for the reason %s', (lagMs, reason) => {
   const error = { code: 'not-ready', message: 'n0 did not answer init' };
   const { overload } = measured({ lagMs });
   const checks = overload === undefined ? [] : withLateStartsExcused({ checks: [], error }, overload);
-  expect(doubtOf({ verdict: 'unknown', checks, error })).toMatchObject({
+  expect(unknownReasonOf({ verdict: 'unknown', checks, error })).toMatchObject({
     reason,
     summary: expect.stringContaining(error.message),
   });

@@ -11,7 +11,7 @@ import type { SearchEnvironment, SearchOptions } from '../../../search.js';
 import type { Peek, Strategy } from '../../../strategy.js';
 import type { TimeBudget } from '../../../time-budget.js';
 import type { Horizon } from '../horizon.js';
-import type { PlayedClassics } from '../played-classics.js';
+import type { PlayedScenarios } from '../played-scenarios.js';
 
 /** What a hunt asks its cluster. Each kind of cluster answers in a file of this folder, and measures its pace there. */
 export interface HuntedCluster {
@@ -20,7 +20,7 @@ export interface HuntedCluster {
   /** The drawn run, fitted to the cluster and the budget, or one that the cluster needs first, such as to measure. */
   request(next: NextRun): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
   /** Default: the search for runs without episodes. */
-  search?(classics: PlayedClassics, record: CampaignRecord): Search;
+  search?(scenarios: PlayedScenarios, record: CampaignRecord): Search;
   /** @param later the runs that {@link after} has added */
   learn?(run: RunSummary, record: CampaignRecord, later: readonly RunSummary[]): void;
   /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */

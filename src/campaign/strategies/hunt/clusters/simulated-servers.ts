@@ -46,7 +46,7 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster & { re
   return {
     opening,
     horizon: ofFewRuns(hunt.shards),
-    search: (classics, record) => new EpisodeSearch(hunt, opening, classics, record),
+    search: (scenarios, record) => new EpisodeSearch(hunt, opening, scenarios, record),
     request: async ({ number, draw }) => ({
       options: await draw(),
       tellsYields: true,

@@ -74,7 +74,7 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
     },
     aimAt: async (lead, _, seed) => ({ ...lead.options, seed }),
     after(run, later) {
-      const options = later.length === 0 && hastened(run, target.quarry.workload?.options.calm !== undefined);
+      const options = later.length === 0 && hastened(run, target.givenOptions.workload?.options.calm !== undefined);
       return options ? { title: 'second try', options, replaces: true } : undefined;
     },
     learn(run, _, later) {
@@ -89,9 +89,9 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
 
 /** The schedules without the nemeses that this cluster cannot have, and then the user's own nemeses. */
 async function possibleSchedules(possible: PossibleRuns): Promise<DirectedSchedule[]> {
-  const { catalogue, traits, quarry } = possible.target;
-  const chosen = chosenSchedules(quarry.nemeses ?? [], catalogue, new Random(0));
-  if (isScripted(quarry.nemeses)) return chosen;
+  const { catalogue, traits, givenOptions } = possible.target;
+  const chosen = chosenSchedules(givenOptions.nemeses ?? [], catalogue, new Random(0));
+  if (isScripted(givenOptions.nemeses)) return chosen;
   const own = [...catalogue.nemeses.values()].filter(({ name }) => !isBuiltInNemesis(name, catalogue));
   const builtIn = UNDER_COMMANDS.map((schedule) => schedule.filter(({ name }) => isBuiltInNemesis(name, catalogue)));
   const all = new Map<string, DirectedSchedule>();

@@ -10,7 +10,7 @@ import { Avoidance } from '../avoidance.js';
 import type { Hunt, Search } from '../clusters/hunted-cluster.js';
 import { stillRare } from '../follow-ups/rare-assertions.js';
 import { MOST_SITUATIONS } from '../horizon.js';
-import type { PlayedClassics } from '../played-classics.js';
+import type { PlayedScenarios } from '../played-scenarios.js';
 import { singleFaults } from './combinations.js';
 import type { Opening } from './opening.js';
 import { type Plan, planOf, RunPlanner } from './run-planner.js';
@@ -45,7 +45,7 @@ export class EpisodeSearch implements Search {
   constructor(
     private readonly hunt: Hunt,
     private readonly opening: Opening,
-    private readonly classics: PlayedClassics,
+    private readonly scenarios: PlayedScenarios,
     private readonly record: CampaignRecord,
   ) {
     // A run that repeats a failure is costly, so a failure teaches as soon as it is counted.
@@ -58,17 +58,17 @@ export class EpisodeSearch implements Search {
   }
 
   async choose(number: number, seed: number): Promise<RunOptions> {
-    const { avoidance, classics } = this;
+    const { avoidance, scenarios } = this;
     const sources = this.tallyBefore(number);
     this.hunt.drawer.target.showsFunctions = this.settled.showsFunctions;
     if (number > this.opening.measuring && !this.isSurveyed) await this.survey();
-    const standard = await this.opening.draw(number, seed, classics, sources.startCost);
+    const standard = await this.opening.draw(number, seed, scenarios, sources.startCost);
     const { run, origins } = standard ? planOf(STANDARD_SOURCE, standard.run) : await this.plan(number, seed, sources);
     const left = number === this.opening.measuring ? run : await avoidance.ofWholeRun(number, seed, run);
     if (standard && left.nemeses.length === run.nemeses.length)
-      classics.expect(
+      scenarios.expect(
         number,
-        standard.episodes.map(({ classic }) => classic),
+        standard.episodes.map(({ scenario }) => scenario),
       );
     this.recent.set(number, { origins });
     const crashesAtFiles = left.nemeses.some(({ options }) => isFileOperation(String(options.at)));

@@ -2,12 +2,18 @@ import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { auditWith } from '../../../drawing/audits.js';
 import { isUnrestricted } from '../../../drawing/chosen-nemeses.js';
-import { type Classic, CUT_OFF_LEADER, KILL_OF_ALL, PAUSED_LEADER, POWER_OF_ALL } from '../../../drawing/classics.js';
 import { type Episode, type InEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { briefly, type DirectedSchedule, drawNemesis } from '../../../drawing/schedules/notation.js';
-import { type Sequences, sequencesFor } from '../../../drawing/schedules/sequences.js';
+import { type ScriptedScenarios, scriptedScenariosFor } from '../../../drawing/schedules/scripted-scenarios.js';
 import { changesOfLeader } from '../../../drawing/schedules/successions.js';
+import {
+  CUT_OFF_LEADER,
+  KILL_OF_ALL,
+  PAUSED_LEADER,
+  POWER_OF_ALL,
+  type StandardScenario,
+} from '../../../drawing/standard-scenarios.js';
 import { MEASURED_FAULTS } from '../../../observers/timing.js';
 import { steadyFaultsFor } from '../steady-runs.js';
 import { sparseRun } from './sparse-run.js';
@@ -18,7 +24,7 @@ import { sparseRun } from './sparse-run.js';
 /** The options of the first run, beside the system's defaults. They suit a slow server, and cost a fast one little. */
 const FIRST_RUN = { seed: 1, timeLimitMs: 5000, recoveryMs: 60_000, rate: 2, concurrency: 12 } as const;
 
-/** The factor for the parts of sequences that do have a fixed time. */
+/** The factor for the parts of scripted scenarios that do have a fixed time. */
 const TEMPO = 1.5;
 
 /** @param seed chooses the times of the episodes after those that measure. Undefined: the run has none. */
@@ -27,11 +33,11 @@ export async function firstRun(possible: PossibleRuns, seed: number | undefined)
   const { catalogue } = target;
   const run = sparseRun(target, FIRST_RUN);
   const hasNoSuccessor = run.nodes < 3 || target.declaresNoLeader(run);
-  const sequences = sequencesFor(kinds, hasNoSuccessor, catalogue);
+  const scenarios = scriptedScenariosFor(kinds, hasNoSuccessor, catalogue);
   const later =
     seed === undefined ? [] : await laterEpisodes(run, possible, new Random(seed).fork('first run'), hasNoSuccessor);
-  const { nemeses: chosen } = target.quarry;
-  const allowed = [...measuringEpisodes(sequences, hasNoSuccessor), ...later].filter(({ nemeses }) =>
+  const { nemeses: chosen } = target.givenOptions;
+  const allowed = [...measuringEpisodes(scenarios, hasNoSuccessor), ...later].filter(({ nemeses }) =>
     nemeses.every(({ name }) => isUnrestricted(name, chosen)),
   );
   // Without episodes, the run is too short to have enough operations at its usual rate.
@@ -40,7 +46,7 @@ export async function firstRun(possible: PossibleRuns, seed: number | undefined)
 }
 
 /** Takes the leader away until another node serves, as often as the meter needs. Empty if no such fault is allowed. */
-function measuringEpisodes({ kinds }: Sequences, hasNoSuccessor: boolean): Episode[] {
+function measuringEpisodes({ kinds }: ScriptedScenarios, hasNoSuccessor: boolean): Episode[] {
   const fault = kinds.includes('cut')
     ? { name: 'partition', options: { shape: 'isolate-leader' } }
     : kinds.includes('pause') && { name: 'pause', options: { target: 'leader' } };
@@ -50,11 +56,11 @@ function measuringEpisodes({ kinds }: Sequences, hasNoSuccessor: boolean): Episo
     nemeses: [
       { ...fault, options: { ...fault.options, after: 'calm', ...hold, interval: place === 0 ? '1000ms' : '200ms' } },
     ],
-    classic: fault.name === 'partition' && !hasNoSuccessor ? CUT_OFF_LEADER.name : undefined,
+    scenario: fault.name === 'partition' && !hasNoSuccessor ? CUT_OFF_LEADER.name : undefined,
   }));
 }
 
-/** The classics that need no pace. Restarts come first, because the run may have time for few more episodes. */
+/** The standard scenarios that need no pace. Restarts come first, because the run may have time for few more episodes. */
 async function laterEpisodes(
   run: RunOptions,
   possible: PossibleRuns,
@@ -65,12 +71,12 @@ async function laterEpisodes(
     briefly((!hasNoSuccessor && (await possible.firstOf(schedules))) || [])
       .map((step) => drawNemesis(step, random, { tempo: TEMPO }))
       .map(({ name, options }) => ({ name, options }));
-  const ofAll = ({ name }: Classic) => (possible.target.limitsCrashes ? undefined : name);
+  const ofAll = ({ name }: StandardScenario) => (possible.target.limitsCrashes ? undefined : name);
   return [
-    { classic: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },
-    { classic: ofAll(KILL_OF_ALL), nemeses: await auditWith('kill', run, possible) },
-    { classic: PAUSED_LEADER.name, nemeses: await failover(PAUSED_LEADER.schedules) },
-    // After the classics, because a cluster that refuses the reads ends its run.
+    { scenario: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },
+    { scenario: ofAll(KILL_OF_ALL), nemeses: await auditWith('kill', run, possible) },
+    { scenario: PAUSED_LEADER.name, nemeses: await failover(PAUSED_LEADER.schedules) },
+    // After the standard scenarios, because a cluster that refuses the reads ends its run.
     { nemeses: await failover(changesOfLeader('reads')) },
     // A server's hunt may make too few runs to give one to `steady-service`.
     { nemeses: steadyFaultsFor(possible, run)[0]?.episode(run.operationTimeoutMs) ?? [] },

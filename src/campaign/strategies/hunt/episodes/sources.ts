@@ -17,7 +17,7 @@ const CHOSEN: Source = {
   name: 'chosen-nemeses',
   share: 20,
   scenarios: ({ possible: { target }, random }) =>
-    chosenSchedules(target.quarry.nemeses ?? [], target.catalogue, random).map((schedule, index) => ({
+    chosenSchedules(target.givenOptions.nemeses ?? [], target.catalogue, random).map((schedule, index) => ({
       parts: [`chosen ${index}`],
       schedule,
     })),
@@ -50,7 +50,7 @@ export const SOURCES: readonly Source[] = [
 ];
 
 /** The sources that `--nemesis` and `--without` leave. If a nemesis has the name of a source, `--without` means that nemesis. */
-export function sourcesFor({ quarry: { nemeses, without = [] }, catalogue }: Target): readonly Source[] {
+export function sourcesFor({ givenOptions: { nemeses, without = [] }, catalogue }: Target): readonly Source[] {
   if (isScripted(nemeses)) return [CHOSEN];
   return SOURCES.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
 }

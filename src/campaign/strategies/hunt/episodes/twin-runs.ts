@@ -1,8 +1,8 @@
 import { within } from '../../../../core/kernel/bounds.js';
-import { TWINNED_LEADER } from '../../../drawing/classics.js';
 import { type InEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
 import { asMs } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import { TWINNED_LEADER } from '../../../drawing/standard-scenarios.js';
 import { sparseRun } from './sparse-run.js';
 
 const LOAD = { timeLimitMs: 5000, recoveryMs: 60_000, rate: 4, concurrency: 12 } as const;
@@ -34,7 +34,7 @@ export async function twinRun(possible: PossibleRuns, index: number, seed: numbe
     name: 'byzantine',
     options: { behaviour: 'twin', ...own, ...uncut, duration: asMs(roundMs), interval: '500ms' },
   }));
-  const episodes = nemeses.map((nemesis) => ({ nemeses: [nemesis], classic: TWINNED_LEADER.name }));
+  const episodes = nemeses.map((nemesis) => ({ nemeses: [nemesis], scenario: TWINNED_LEADER.name }));
   if (!nemeses.some(({ options }) => 'stay' in options)) return withEpisodes(run, episodes, possible);
   return { run: (await possible.tolerable({ ...run, nemeses, timeLimitMs: Math.round(roundMs) })) ?? run, episodes };
 }

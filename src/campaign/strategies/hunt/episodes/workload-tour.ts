@@ -38,7 +38,7 @@ export async function tourOfWorkloads({
   seed,
 }: Pick<SourceContext, 'possible' | 'seed'>): Promise<WholeRun[]> {
   const { target } = possible;
-  if (target.quarry.workload || target.quarry.nemeses) return [];
+  if (target.givenOptions.workload || target.givenOptions.nemeses) return [];
   const runs: WholeRun[] = [];
   const workloads = target.workloads.filter((each) => each.onlyTogether && !withFewKeys(target.plain(seed), each));
   // What clients keep open has the most code of its own.
@@ -104,13 +104,13 @@ const busy: Visit = ({ atHighestRate }, target, seed) => {
  * A run whose watches and leases live through a snapshot and through restarts. The leader is paused, and so keeps its
  * clients. The others go on and restart, after which they have no log from before their snapshot. Then all restart.
  */
-const outlivingFaults: Visit = (workload, { system, quarry, scale, isVariable, timing = {} }, seed) => {
+const outlivingFaults: Visit = (workload, { system, givenOptions, scale, isVariable, timing = {} }, seed) => {
   const electionMs = electionMsOf(timing);
   const elections = (count: number) => asMs(count * electionMs);
   const tiny = isVariable ? drawOptions(system.options, new Random(seed).fork('tiny limits'), TINY_LIMITS) : {};
   return {
     rate: RATES.usual,
-    systemOptions: { ...variedAmong(system, tiny), ...quarry.systemOptions },
+    systemOptions: { ...variedAmong(system, tiny), ...givenOptions.systemOptions },
     workloadOptions: {
       ...acceptedBy(workload.options, WHOLE_HISTORY),
       ...livesOf(workload, { electionMs, recoveryMs: scale.recoveryMs }, LIFE_ELECTIONS.to),

@@ -1,4 +1,3 @@
-import { LATE_MESSAGES } from '../../../drawing/classics.js';
 import { type Family, nemesesOf, schedulesOf } from '../../../drawing/families.js';
 import { COMPOUND_SCENARIOS } from '../../../drawing/schedules/compound.js';
 import { CONTESTED_TERMS } from '../../../drawing/schedules/contested.js';
@@ -18,6 +17,7 @@ import {
 import { CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from '../../../drawing/schedules/races.js';
 import { changesOfLeader, successions } from '../../../drawing/schedules/successions.js';
 import { TWINS } from '../../../drawing/schedules/twins.js';
+import { LATE_MESSAGES } from '../../../drawing/standard-scenarios.js';
 import type { Scenario, SourceContext } from './source.js';
 
 /** Reports show its name. */

@@ -37,7 +37,7 @@ export async function followAssertion(
   const [one, other] = [random.pick(rare), random.pick(rare)];
   const { options, episode } = random.pick(one.length <= other.length ? one : other);
   if (episode !== undefined) return await repeating(drawer, { ...options, seed }, episode);
-  return drawer.target.quarry.episodes ? { ...options, seed } : await drawer.vary(options, seed);
+  return drawer.target.givenOptions.episodes ? { ...options, seed } : await drawer.vary(options, seed);
 }
 
 function byAssertion(leads: Leads) {

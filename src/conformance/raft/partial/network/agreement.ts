@@ -1,7 +1,7 @@
 import { includes, inWords as rangeInWords } from '../range.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
 import type { LeaderLog } from './leader-logs.js';
-import { inWords, type MessageOf, type NetworkContext, report, type Sighting } from './sighting.js';
+import { inWords, type MessageOf, type NetworkContext, report, type SeenMessage } from './seen-message.js';
 
 type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
 
@@ -9,8 +9,8 @@ type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
  * Checks LogMatching: all entries with the same index and term must have the same command. Returns whether that holds
  * for `entries`.
  */
-export function sameCommands(sighting: Sighting, leader: LeaderLog, first: number, entries: Entries): boolean {
-  const { context, node } = sighting;
+export function sameCommands(seen: SeenMessage, leader: LeaderLog, first: number, entries: Entries): boolean {
+  const { context, node } = seen;
   for (const [place, { term, digest }] of entries.entries()) {
     const index = first + place;
     if (term === undefined || digest === undefined || !Number.isInteger(index)) continue;
@@ -26,7 +26,7 @@ export function sameCommands(sighting: Sighting, leader: LeaderLog, first: numbe
     leader.differs = true;
     const isOwn = term === leader.term && leader.process === node.process && leader.rivals.size === 0;
     leader.isVoid ||= isOwn;
-    report(sighting, {
+    report(seen, {
       rule: isOwn ? LEADER_APPEND_ONLY : PARTIAL_RULES.logMatching,
       evidence: [`${known.node} has sent a command with the digest ${known.value} at ${inWords({ index, term })}.`],
       allowed: 'to send that same command, because an index and a term identify one entry',
@@ -41,8 +41,8 @@ export function sameCommands(sighting: Sighting, leader: LeaderLog, first: numbe
  * Checks LogMatching between leaders: up to an entry of an earlier term, a leader's log must equal the log of the
  * leader that created that entry.
  */
-export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog): void {
-  const { logs, findings } = sighting.context;
+export function agreesWithEarlierLeaders(seen: SeenMessage, leader: LeaderLog): void {
+  const { logs, findings } = seen.context;
   const { points } = leader.log;
   for (const [place, entry] of points.entries()) {
     const maker = entry.term < leader.term ? logs.sound(entry.term) : undefined;
@@ -54,7 +54,7 @@ export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog):
     if (other === undefined) continue;
     leader.differs = true;
     const term = rangeInWords(logs.termAt(maker, other.index));
-    report(sighting, {
+    report(seen, {
       rule: PARTIAL_RULES.logMatching,
       evidence: [
         `${maker.leader} created the entries of term ${maker.term}. In its log, the entry at index ${other.index} had term ${term}.`,
@@ -66,11 +66,11 @@ export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog):
 }
 
 /** Checks LeaderCompleteness after a leader has revealed more of its log. */
-export function hasCommittedEntries(sighting: Sighting, leader: LeaderLog): void {
-  for (const earlier of sighting.context.logs.before(leader.term)) {
-    const lack = lacks(sighting.context, leader, earlier);
+export function hasCommittedEntries(seen: SeenMessage, leader: LeaderLog): void {
+  for (const earlier of seen.context.logs.before(leader.term)) {
+    const lack = lacks(seen.context, leader, earlier);
     if (lack === undefined) continue;
-    report(sighting, {
+    report(seen, {
       rule: PARTIAL_RULES.leaderCompleteness,
       evidence: lack.evidence,
       allowed: `to lead only with a log that includes ${lack.entry}`,
@@ -80,11 +80,11 @@ export function hasCommittedEntries(sighting: Sighting, leader: LeaderLog): void
 }
 
 /** Checks LeaderCompleteness after a leader has committed more entries. */
-export function laterLeadersHave(sighting: Sighting, leader: LeaderLog): void {
-  for (const later of sighting.context.logs.after(leader.term)) {
-    const lack = lacks(sighting.context, later, leader);
+export function laterLeadersHave(seen: SeenMessage, leader: LeaderLog): void {
+  for (const later of seen.context.logs.after(leader.term)) {
+    const lack = lacks(seen.context, later, leader);
     if (lack === undefined) continue;
-    report(sighting, {
+    report(seen, {
       rule: PARTIAL_RULES.leaderCompleteness,
       evidence: lack.evidence,
       allowed: 'to commit only entries that all later leaders have',

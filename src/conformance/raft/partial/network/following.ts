@@ -5,7 +5,7 @@ import { endOf } from '../replication.js';
 import { PARTIAL_RULES } from '../rules.js';
 import type { LeaderLog } from './leader-logs.js';
 import { committedBefore } from './leading.js';
-import { describeHolding, inWords, isCurrent, type MessageOf, report, type Sighting } from './sighting.js';
+import { describeHolding, inWords, isCurrent, type MessageOf, report, type SeenMessage } from './seen-message.js';
 import type { Receipt, WatchedNode } from './watched-node.js';
 
 type Request = MessageOf<'AppendEntries'>;
@@ -16,8 +16,8 @@ function offeredIn(node: WatchedNode, term: number): { end: number; commit: numb
 }
 
 /** Handles a delivered AppendEntries: records that the node may have its entries from now on. */
-export function getsEntries(sighting: Sighting, request: Request): void {
-  const { context, node, event } = sighting;
+export function getsEntries(seen: SeenMessage, request: Request): void {
+  const { context, node, event } = seen;
   const { term, prevLogIndex, leaderCommit = 0 } = request;
   node.noteReceipt(request.rpcNumber, request, event.line);
   const isEmpty = (request.entryCount ?? request.entries?.length) === 0;
@@ -43,7 +43,7 @@ export function getsEntries(sighting: Sighting, request: Request): void {
  * may now have any entry up to its term. A deposed leader may also pass on what it got from later leaders, and its
  * receiver is not to blame for that.
  */
-export function getsAnything({ context, node, peer }: Sighting, term: number): void {
+export function getsAnything({ context, node, peer }: SeenMessage, term: number): void {
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   if (context.logs.of(term)?.leader !== peer) return;
   offeredIn(node, term).end = Number.POSITIVE_INFINITY;
@@ -51,25 +51,25 @@ export function getsAnything({ context, node, peer }: Sighting, term: number): v
 }
 
 /** Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term. */
-export function getsAcknowledgement({ context, node, peer }: Sighting, term: number, matchIndex?: number): void {
+export function getsAcknowledgement({ context, node, peer }: SeenMessage, term: number, matchIndex?: number): void {
   const leader = context.logs.of(term);
   if (leader?.leader !== node.id || node.shown.term > term) return;
   const index = matchIndex ?? context.nodes.get(peer)?.offered.get(term)?.end ?? 0;
   leader.acknowledged.set(peer, Math.max(leader.acknowledged.get(peer) ?? 0, index));
 }
 
-export function answersLeader(sighting: Sighting, answer: Answer): void {
-  const { context, node, peer, event } = sighting;
+export function answersLeader(seen: SeenMessage, answer: Answer): void {
+  const { context, node, peer, event } = seen;
   const { term, success } = answer;
   const receipt = node.receiptOf(answer.rpcNumber);
   node.shows(term, event.line, { promises: success === true });
-  if (success === true && !isCurrent(sighting, receipt, term, `accepted entries of ${peer}`)) return;
+  if (success === true && !isCurrent(seen, receipt, term, `accepted entries of ${peer}`)) return;
   const leader = context.logs.sound(term);
   if (leader?.leader !== peer) return;
   const request =
     receipt?.message.type === 'AppendEntries' && receipt.message.term === term ? receipt.message : undefined;
-  if (success === true) accepts(sighting, leader, answer, request);
-  else if (success === false && receipt && request) rejects(sighting, receipt, request);
+  if (success === true) accepts(seen, leader, answer, request);
+  else if (success === false && receipt && request) rejects(seen, receipt, request);
 }
 
 function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): Point | undefined {
@@ -81,12 +81,12 @@ function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): Point 
  * before them.
  */
 function accepts(
-  sighting: Sighting,
+  seen: SeenMessage,
   leader: LeaderLog,
   { term, matchIndex }: Answer,
   request: Request | undefined,
 ): void {
-  const { context, node, peer, event } = sighting;
+  const { context, node, peer, event } = seen;
   const index = matchIndex ?? (request && endOf(request));
   if (index === undefined) return;
   const rule = PARTIAL_RULES.accept;
@@ -95,7 +95,7 @@ function accepts(
   // Allow any index that may have been committed in an earlier term, because a follower may answer with its commit
   // index.
   if (index > most && index > committedBefore(context, term)) {
-    report(sighting, {
+    report(seen, {
       rule,
       evidence: [`The messages that had reached ${node.id} in term ${term} end at index ${most}.`],
       allowed: `to acknowledge entries only up to index ${most}, because its later entries may differ from the log of ${peer}`,
@@ -107,8 +107,7 @@ function accepts(
   const previous = request && previousOf(request);
   const needed = [previous !== undefined && previous.index <= index ? previous : undefined, entry];
   const lacked = needed.find((point) => point && !node.mayHave(point));
-  if (lacked !== undefined)
-    acceptsWithout(sighting, term, lacked, matchIndex !== undefined && matchIndex > lacked.index);
+  if (lacked !== undefined) acceptsWithout(seen, term, lacked, matchIndex !== undefined && matchIndex > lacked.index);
   else if (entry !== undefined) node.holds({ term, entry, line: event.line, by: 'acknowledged' });
 }
 
@@ -117,15 +116,15 @@ function accepts(
  *
  * @param hasAppended whether the node claims to have the leader's entries that follow `lacked`
  */
-function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppended: boolean): void {
-  const { context, node, peer } = sighting;
+function acceptsWithout(seen: SeenMessage, term: number, lacked: Point, hasAppended: boolean): void {
+  const { context, node, peer } = seen;
   const never = `No message to ${node.id} had contained the entry at ${inWords(lacked)}.`;
   const hasOther = ({ term: then, entry }: WatchedNode['holdings'][number]) => {
     const leader = context.logs.sound(then);
     return entry.index >= lacked.index && leader && !includes(context.logs.termAt(leader, lacked.index), lacked.term);
   };
   const other = hasAppended ? node.holdings.findLast(hasOther) : undefined;
-  report(sighting, {
+  report(seen, {
     rule: other === undefined ? PARTIAL_RULES.accept : PARTIAL_RULES.logMatching,
     evidence: other === undefined ? [never] : [describeHolding(node, other), never],
     allowed: `to reject the request, because its log lacks ${inWords(lacked)}`,
@@ -140,8 +139,8 @@ function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppe
  * Checks a sent rejection (§5.3). Entries that a follower has acknowledged stay in its log. So it must not reject a
  * later request of the same leader whose previous entry is one of them.
  */
-function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Request): void {
-  const { context, node } = sighting;
+function rejects(seen: SeenMessage, { holdings, line }: Receipt, request: Request): void {
+  const { context, node } = seen;
   const { term } = request;
   const previous = previousOf(request);
   if (previous === undefined) return;
@@ -155,7 +154,7 @@ function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Reque
   const { end, commit } = offeredIn(node, term);
   if (previous.index < Math.min(end, commit, node.holdings.find(inTerm)?.entry.index ?? end)) return;
   node.holdings = [];
-  report(sighting, {
+  report(seen, {
     rule,
     evidence: [
       describeHolding(node, held),

@@ -7,7 +7,7 @@ import { endOf } from '../replication.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
 import { agreesWithEarlierLeaders, hasCommittedEntries, laterLeadersHave, sameCommands } from './agreement.js';
 import { LeaderLog } from './leader-logs.js';
-import { inWords, type MessageOf, type NetworkContext, report, type Sighting } from './sighting.js';
+import { inWords, type MessageOf, type NetworkContext, report, type SeenMessage } from './seen-message.js';
 import { wasElected } from './votes.js';
 
 type AppendEntries = MessageOf<'AppendEntries'>;
@@ -16,23 +16,23 @@ type AppendEntries = MessageOf<'AppendEntries'>;
  * Handles a sent AppendEntries. It shows that the sender leads the message's term, and reveals part of its log and its
  * commit index.
  */
-export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
-  const { context, node, event } = sighting;
+export function sendsEntries(seen: SeenMessage, message: AppendEntries): void {
+  const { context, node, event } = seen;
   const { term } = message;
   node.shows(term, event.line);
   node.gets(term, ANY);
-  const leader = leads(sighting, term);
+  const leader = leads(seen, term);
   if (leader === undefined) return;
   const listed = message.entries ?? message.lastEntries ?? [];
   const first = (endOf(message) ?? Number.NaN) - listed.length + 1;
   const contradiction = impossible(context.observations, event);
   // Stop here if the message is an echo (see {@link reportsEcho}). Its entries came from a later leader, and must not
   // be used as evidence about that leader's log.
-  if (contradiction && reportsEcho(sighting, leader, contradiction, () => true)) return;
-  if (!sameCommands(sighting, leader, first, listed) || leader.isVoid) return;
+  if (contradiction && reportsEcho(seen, leader, contradiction, () => true)) return;
+  if (!sameCommands(seen, leader, first, listed) || leader.isVoid) return;
   if (contradiction !== undefined) {
     leader.isVoid = true;
-    report(sighting, contradiction);
+    report(seen, contradiction);
     return;
   }
   const { prevLogIndex, prevLogTerm } = message;
@@ -42,19 +42,19 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   ];
   const known = points.filter((point): point is Point => Number.isInteger(point.index) && point.term !== undefined);
   const { log: before } = leader;
-  if (!showsEntries(sighting, leader, known)) return;
+  if (!showsEntries(seen, leader, known)) return;
   // Record that the sender has these entries. It may have created some in an earlier term without ever sending them.
   for (const point of known) if (!node.mayHave(point)) node.gets(point.term, { from: 0, to: point.index });
   // Compare with earlier leaders only at the first message, or if the message reveals entries before the leader's first
   // entry of its own term. Later entries say nothing new about earlier terms.
   const hadOwn = before.points.find((point) => point.term === term)?.index ?? Number.POSITIVE_INFINITY;
   if (event.line === leader.line || (leader.log !== before && known.some(({ index }) => index < hadOwn))) {
-    agreesWithEarlierLeaders(sighting, leader);
-    hasCommittedEntries(sighting, leader);
+    agreesWithEarlierLeaders(seen, leader);
+    hasCommittedEntries(seen, leader);
   }
   const last = leader.knownUpTo(Number.POSITIVE_INFINITY);
   if (last !== undefined) node.holds({ term, entry: last, line: event.line, by: 'sent as leader' });
-  commits(sighting, leader, message.leaderCommit ?? 0);
+  commits(seen, leader, message.leaderCommit ?? 0);
 }
 
 /**
@@ -64,16 +64,16 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
  * @param explains whether the leader of this later term may be the source of the data
  */
 function reportsEcho(
-  sighting: Sighting,
+  seen: SeenMessage,
   leader: LeaderLog,
   finding: Finding,
   explains: (term: number) => boolean,
 ): boolean {
-  const { node } = sighting;
+  const { node } = seen;
   const later = [...node.offered.keys()].find((term) => term > leader.term && explains(term));
   if (later === undefined) return false;
   leader.isVoid = true;
-  report(sighting, {
+  report(seen, {
     rule: PARTIAL_RULES.appendEntries,
     place: "a deposed leader's request",
     evidence: [
@@ -90,8 +90,8 @@ function reportsEcho(
  * Records that the sender leads `term`, and checks ElectionSafety. Returns the leader's log, or undefined if another
  * node led that term first.
  */
-function leads(sighting: Sighting, term: number): LeaderLog | undefined {
-  const { context, node, event } = sighting;
+function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
+  const { context, node, event } = seen;
   const rule = PARTIAL_RULES.electionSafety;
   let leader = context.logs.of(term);
   if (leader === undefined) {
@@ -101,26 +101,26 @@ function leads(sighting: Sighting, term: number): LeaderLog | undefined {
     const { last, line = 0 } = node.candidacies.get(term) ?? {};
     leader.elected = last && last.term < term ? { last, line } : undefined;
     context.logs.add(leader);
-    wasElected(sighting, term);
+    wasElected(seen, term);
   }
   if (leader.process !== node.process) leader.isVoid = true;
   if (leader.leader === node.id) return leader;
   leader.isVoid = true;
   if (leader.rivals.has(node.id)) return undefined;
   leader.rivals.add(node.id);
-  report(sighting, {
+  report(seen, {
     rule,
     evidence: [`${leader.leader} sent AppendEntries as leader of term ${term} (line ${leader.line}).`],
     allowed: `to accept ${leader.leader} as the only leader of term ${term}`,
     did: `was leader of term ${term}, but so was ${leader.leader}`,
   });
-  wasElected(sighting, term);
+  wasElected(seen, term);
   return undefined;
 }
 
 /** Adds entries to what is known of the leader's log. Returns whether they fit it. */
-function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Point[]): boolean {
-  const { context, node } = sighting;
+function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Point[]): boolean {
+  const { context, node } = seen;
   const ends = points.filter(({ term }, at) => points[at - 1]?.term !== term || points[at + 1]?.term !== term);
   if (ends.length > 0) context.findings.checked(PARTIAL_RULES.appendEntries);
   for (const point of ends) {
@@ -144,7 +144,7 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
         allowed: isReplaced ? 'to keep the entries of its log' : 'to have a log whose terms never decrease',
         did,
       };
-      if (!reportsEcho(sighting, leader, finding, hasIt)) report(sighting, finding);
+      if (!reportsEcho(seen, leader, finding, hasIt)) report(seen, finding);
       return false;
     }
     leader.log = log;
@@ -154,8 +154,8 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
     leader.elected = undefined;
     const allowed = 'to report its last log entry in vote requests, and to append only entries of its own term';
     const finding = { rule: PARTIAL_RULES.requestVote, evidence: [asked], allowed, did };
-    if (reportsEcho(sighting, leader, finding, hasIt)) return false;
-    report(sighting, finding);
+    if (reportsEcho(seen, leader, finding, hasIt)) return false;
+    report(seen, finding);
   }
   const { start } = leader;
   if (start !== undefined) leader.log = leader.log.withPoint(start.last.index, start.last.term) ?? leader.log;
@@ -195,8 +195,8 @@ export function committedBefore(context: NetworkContext, term: number): number {
  * Checks the commit index that a leader sends (§5.3, §5.4.2). Either the index was committed in an earlier term, or its
  * entry is of the leader's own term and a majority has acknowledged it.
  */
-function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
-  const { context, node, event } = sighting;
+function commits(seen: SeenMessage, leader: LeaderLog, index: number): void {
+  const { context, node, event } = seen;
   if (index > leader.commitIndex) {
     leader.commitIndex = index;
     context.findings.checked(PARTIAL_RULES.advanceCommitIndex);
@@ -221,12 +221,12 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
           ? `${did} by counting copies of an earlier term's entry`
           : `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,
       };
-      if (reportsEcho(sighting, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
-      report(sighting, finding);
+      if (reportsEcho(seen, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
+      report(seen, finding);
     }
   }
   const entry = leader.knownUpTo(leader.commitIndex);
   if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
   leader.committed = { entry, line: event.line };
-  laterLeadersHave(sighting, leader);
+  laterLeadersHave(seen, leader);
 }

@@ -6,7 +6,7 @@ import { answersLeader, getsAcknowledgement, getsAnything, getsEntries } from '.
 import { LeaderLogs } from './leader-logs.js';
 import { sendsEntries } from './leading.js';
 import { recovers, syncs } from './restarts.js';
-import type { NetworkContext, Sighting } from './sighting.js';
+import type { NetworkContext, SeenMessage } from './seen-message.js';
 import { answersCandidate, asksForVotes, getsRequest, getsVote } from './votes.js';
 import { WatchedNode } from './watched-node.js';
 
@@ -68,34 +68,34 @@ export class NetworkTrace {
   }
 }
 
-function sent(sighting: Sighting, message: PartialMessage): void {
-  sighting.context.types.add(message.type);
-  if (message.type === 'RequestVote') asksForVotes(sighting, message);
-  else if (message.type === 'RequestVoteResponse') answersCandidate(sighting, message);
-  else if (message.type === 'AppendEntries') sendsEntries(sighting, message);
-  else if (message.type === 'AppendEntriesResponse') answersLeader(sighting, message);
+function sent(seen: SeenMessage, message: PartialMessage): void {
+  seen.context.types.add(message.type);
+  if (message.type === 'RequestVote') asksForVotes(seen, message);
+  else if (message.type === 'RequestVoteResponse') answersCandidate(seen, message);
+  else if (message.type === 'AppendEntries') sendsEntries(seen, message);
+  else if (message.type === 'AppendEntriesResponse') answersLeader(seen, message);
 }
 
-function delivered(sighting: Sighting, message: PartialMessage): void {
+function delivered(seen: SeenMessage, message: PartialMessage): void {
   const { term } = message;
   switch (message.type) {
     case 'RequestVote':
-      getsRequest(sighting, message);
+      getsRequest(seen, message);
       break;
     case 'RequestVoteResponse':
-      if (message.granted !== false) getsVote(sighting, term);
+      if (message.granted !== false) getsVote(seen, term);
       break;
     case 'AppendEntries':
-      getsEntries(sighting, message);
+      getsEntries(seen, message);
       break;
     case 'AppendEntriesResponse':
-      if (message.success !== false) getsAcknowledgement(sighting, term, message.matchIndex);
+      if (message.success !== false) getsAcknowledgement(seen, term, message.matchIndex);
       break;
     default:
       // Assume that an unknown message may be a vote, an acknowledgement or a snapshot, in a form that the trace format
       // does not know.
-      if (!sighting.context.types.has('RequestVoteResponse')) getsVote(sighting, term);
-      getsAcknowledgement(sighting, term);
-      getsAnything(sighting, term);
+      if (!seen.context.types.has('RequestVoteResponse')) getsVote(seen, term);
+      getsAcknowledgement(seen, term);
+      getsAnything(seen, term);
   }
 }

@@ -1,6 +1,6 @@
 import type { Recorded } from '../context.js';
 import { PARTIAL_RULES } from '../rules.js';
-import { describeHolding, inWords, type NetworkContext } from './sighting.js';
+import { describeHolding, inWords, type NetworkContext } from './seen-message.js';
 import type { WatchedNode } from './watched-node.js';
 
 /** Handles a `Durable` event. Only a leader's is news: a follower's acknowledgements already promise as much. */

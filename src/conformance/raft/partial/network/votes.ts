@@ -3,7 +3,7 @@ import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Point } from '../known-log.js';
 import { NEEDS } from '../needs.js';
 import { PARTIAL_RULES } from '../rules.js';
-import { describeHolding, inWords, isCurrent, type MessageOf, report, type Sighting } from './sighting.js';
+import { describeHolding, inWords, isCurrent, type MessageOf, report, type SeenMessage } from './seen-message.js';
 import type { Holding } from './watched-node.js';
 
 function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVote'>): Point | undefined {
@@ -14,7 +14,7 @@ function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVo
  * Finds an entry that the node must still have in `term`, and that makes its log more up-to-date than a log that ends
  * at `last` (§5.4.1).
  */
-function newerThan({ context, node }: Sighting, term: number, last: Point): Holding | undefined {
+function newerThan({ context, node }: SeenMessage, term: number, last: Point): Holding | undefined {
   const isNewer = ({ entry }: Holding) =>
     entry.term === last.term ? entry.index > last.index : entry.term > last.term;
   return context.logs.kept(node, term).find(isNewer);
@@ -24,8 +24,8 @@ function newerThan({ context, node }: Sighting, term: number, last: Point): Hold
  * Checks a sent vote request (§5.2): the candidate must not have voted for another node in this term, and the request
  * must describe its own log.
  */
-export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote'>): void {
-  const { context, node, event } = sighting;
+export function asksForVotes(seen: SeenMessage, request: MessageOf<'RequestVote'>): void {
+  const { context, node, event } = seen;
   const { term } = request;
   node.shows(term, event.line);
   if (node.candidacies.has(term)) return;
@@ -33,13 +33,13 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
   node.candidacies.set(term, { last, line: event.line });
   const vote = node.votes.get(term);
   if (vote?.process === node.process && vote.candidate !== node.id) {
-    votesAsCandidate(sighting, term, vote.candidate, `It voted for ${vote.candidate} (line ${vote.line}).`);
+    votesAsCandidate(seen, term, vote.candidate, `It voted for ${vote.candidate} (line ${vote.line}).`);
   }
   if (last === undefined) return;
   context.findings.checked(PARTIAL_RULES.requestVote);
-  const lost = newerThan(sighting, term, last);
+  const lost = newerThan(seen, term, last);
   if (lost !== undefined) {
-    report(sighting, {
+    report(seen, {
       rule: PARTIAL_RULES.requestVote,
       evidence: [describeHolding(node, lost), 'No leader has sent it a conflicting entry since.'],
       allowed: `to keep its log up to ${inWords(lost.entry)}, and to report its last entry in vote requests`,
@@ -55,8 +55,8 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
  * Reports a candidate that also voted for another node. This is not yet a violation of VoteOnce: a second leader can
  * result only if the node also counts its own vote, which {@link wasElected} checks.
  */
-function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evidence: string): void {
-  const { context, node, event } = sighting;
+function votesAsCandidate(seen: SeenMessage, term: number, other: NodeId, evidence: string): void {
+  const { context, node, event } = seen;
   // Report nothing if the node may not be a voter. A server whose removal is not committed may campaign without its own
   // vote (thesis §4.2.2).
   if (node.mayBeNoVoter || node.isUnsureIn(term)) return;
@@ -68,10 +68,10 @@ function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evide
   // A node with a disk may ask the others while it stores its own vote, and give up if that fails.
   if (context.isDurable && context.observations.causes.mayHaveFailedWrite?.(node.id) !== false) {
     context.findings.excuse(node.partial, event, { ...step, by: 'a failure to store its vote', needs: NEEDS.syncs });
-  } else report(sighting, { ...step, evidence: [evidence] });
+  } else report(seen, { ...step, evidence: [evidence] });
 }
 
-export function getsRequest({ node, peer, event }: Sighting, request: MessageOf<'RequestVote'>): void {
+export function getsRequest({ node, peer, event }: SeenMessage, request: MessageOf<'RequestVote'>): void {
   node.noteReceipt(request.rpcNumber, request, event.line);
   if (request.term >= (node.asked.get(peer)?.term ?? 0)) node.asked.set(peer, request);
 }
@@ -80,28 +80,28 @@ export function getsRequest({ node, peer, event }: Sighting, request: MessageOf<
  * Checks a sent vote (§5.2, §5.4.1): a node may vote only once per term, for a candidate whose log is at least as
  * up-to-date as its own.
  */
-export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestVoteResponse'>): void {
-  const { context, node, peer, event } = sighting;
+export function answersCandidate(seen: SeenMessage, answer: MessageOf<'RequestVoteResponse'>): void {
+  const { context, node, peer, event } = seen;
   const { term, granted } = answer;
   const receipt = node.receiptOf(answer.rpcNumber);
   node.shows(term, event.line, { promises: granted === true });
   if (granted !== true) return;
-  isCurrent(sighting, receipt, term, `voted for ${peer}`);
+  isCurrent(seen, receipt, term, `voted for ${peer}`);
   // Find the request that this vote answers. If the trace does not link the two, use the candidate's latest request,
   // but only if it is of this term: the candidate may have campaigned again.
   const request = receipt?.message ?? node.asked.get(peer);
   if (request?.type !== 'RequestVote' || request.term !== term) return;
   if (node.votes.get(term)?.candidate === peer) return;
   const candidacy = node.candidacies.get(term);
-  if (votesOnce(sighting, term, peer) && candidacy !== undefined) {
-    votesAsCandidate(sighting, term, peer, `It asked for votes in term ${term} (line ${candidacy.line}).`);
+  if (votesOnce(seen, term, peer) && candidacy !== undefined) {
+    votesAsCandidate(seen, term, peer, `It asked for votes in term ${term} (line ${candidacy.line}).`);
   }
   const last = lastOf(request);
   if (last === undefined) return;
   context.findings.checked(PARTIAL_RULES.handleRequestVote);
-  const own = newerThan(sighting, term, last);
+  const own = newerThan(seen, term, last);
   if (own === undefined) return;
-  report(sighting, {
+  report(seen, {
     rule: PARTIAL_RULES.handleRequestVote,
     evidence: [describeHolding(node, own), 'No leader has sent it a conflicting entry since.'],
     allowed: `to keep these entries, and not to vote for ${peer}, whose log is less up-to-date`,
@@ -110,8 +110,8 @@ export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestV
 }
 
 /** Records a vote and checks VoteOnce. Returns whether the node has voted for no other candidate in the term. */
-function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean {
-  const { context, node, event } = sighting;
+function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean {
+  const { context, node, event } = seen;
   const rule = PARTIAL_RULES.voteOnce;
   const earlier = node.votes.get(term);
   node.votes.set(term, { candidate, process: node.process, line: event.line });
@@ -124,7 +124,7 @@ function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean
     context.findings.excuse(node.partial, event, { rule, did, by: 'a restart without its state', needs: NEEDS.syncs });
     return false;
   }
-  report(sighting, {
+  report(seen, {
     rule,
     evidence: [
       `${node.id} voted for ${first} in term ${term} (line ${earlier.line}).`,
@@ -137,7 +137,7 @@ function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean
 }
 
 /** Records a delivered vote. It is ignored if the candidate has already sent a message of a later term. */
-export function getsVote({ node, peer }: Sighting, term: number): void {
+export function getsVote({ node, peer }: SeenMessage, term: number): void {
   if (node.shown.term > term) return;
   node.grants.set(term, (node.grants.get(term) ?? new Set<NodeId>()).add(peer));
 }
@@ -146,8 +146,8 @@ export function getsVote({ node, peer }: Sighting, term: number): void {
  * Checks a new leader's election (§5.2): the votes of a majority must have been delivered to it before its first
  * message as leader.
  */
-export function wasElected(sighting: Sighting, term: number): void {
-  const { context, node } = sighting;
+export function wasElected(seen: SeenMessage, term: number): void {
+  const { context, node } = seen;
   // Skip the check if no RequestVote was seen: the nodes may hold their elections with messages that the trace format
   // does not know.
   if (!context.types.has('RequestVote') || node.isUnsureIn(term)) return;
@@ -155,12 +155,12 @@ export function wasElected(sighting: Sighting, term: number): void {
   const voters = [...(node.grants.get(term) ?? [])];
   const needed = context.quorum;
   context.findings.checked(rule);
-  if (voters.length + 1 === needed) votesOnce(sighting, term, node.id);
+  if (voters.length + 1 === needed) votesOnce(seen, term, node.id);
   if (voters.length + 1 >= needed) return;
   const came =
     voters.length === 0 ? 'No vote' : `Only the ${voters.length > 1 ? 'votes' : 'vote'} of ${enumerated(voters)}`;
   const campaigned = node.candidacies.has(term) ? [] : [`${node.id} had not asked for votes in term ${term}.`];
-  report(sighting, {
+  report(seen, {
     rule,
     evidence: [...campaigned, `${came} in term ${term} had reached ${node.id}.`],
     allowed: `to lead term ${term} only with ${needed} votes from different nodes in that term`,

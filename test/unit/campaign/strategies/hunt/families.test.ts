@@ -123,8 +123,8 @@ describe('the runs of a server', () => {
   });
 
   inTurn(it)('change the leader under reads alone, and draw long lives for watches and leases', async () => {
-    const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
-    const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
+    const givenOptions = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
+    const drawer = new RunDrawer(givenOptions, withImaginaryServers(catalogue));
     const { run: first } = await firstRun(await drawer.possible(), 1);
     expect(first.nemeses.filter(({ options }) => options.load === 'reads')).toHaveLength(1);
 

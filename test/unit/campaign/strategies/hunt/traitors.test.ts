@@ -75,11 +75,11 @@ it("the runs before a server is measured wait as long as its adapter's defaults 
   expect(made).toMatchObject([runDefaults, runDefaults]);
 });
 
-it('the classic with a twin gets a cluster that tolerates a traitor, even if smaller ones are allowed', async () => {
+it('the standard scenario with a twin gets a cluster that tolerates a traitor, even if smaller ones are allowed', async () => {
   const byzantine = (_: unknown, nodes: number) => ({ traitors: Math.floor((nodes - 1) / 3) });
   const catalogue = promising(undefined, { byzantine, leastNodes: 1 });
   const drawer = new RunDrawer({ system: 'etcd', systemOptions: {}, backend: 'sim' }, catalogue);
-  const { run } = await drawer.drawClassics((await drawer.possibleClassics()).slice(0, 1), 1);
+  const { run } = await drawer.drawScenarios((await drawer.possibleScenarios()).slice(0, 1), 1);
   expect([run.nodes, traitorsIn(run).length]).toEqual([4, 1]);
 });
 

@@ -18,7 +18,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
         await loadGuest({ file: '/bin/sh', args: ['-c', script, join(folder, 'all.jar')] }),
         1,
       );
-      expect(outcome).toMatchObject({ end: { exitCode: 0 }, doubts: [] });
+      expect(outcome).toMatchObject({ end: { exitCode: 0 }, replayWarnings: [] });
       return { ...outcome, archive: outcome.log.find((line) => line.startsWith(ARCHIVE))?.slice(ARCHIVE.length) };
     };
 

@@ -55,8 +55,8 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
       rmSync(cached, { recursive: true });
       writeFileSync(cached, '');
       onTestFinished(() => rmSync(cached));
-      const doubts = [expect.stringContaining('started without probes')];
-      expect(await run('java Probed')).toMatchObject({ log: usual.log, doubts });
+      const replayWarnings = [expect.stringContaining('started without probes')];
+      expect(await run('java Probed')).toMatchObject({ log: usual.log, replayWarnings });
     });
   });
 });

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../core/ports/faults.js';
-import type { ClassicsState, HuntState } from '../../results/store/strategy-states.js';
+import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
 import type { Family } from './families.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
@@ -14,12 +14,12 @@ import {
   twice,
 } from './schedules/notation.js';
 import { HELD_SUCCESSORS, OWN_SWEEPS } from './schedules/races.js';
-import { PAUSE_CUT_RESUME } from './schedules/sequences.js';
-import { CLASSIC_SUCCESSION } from './schedules/successions.js';
+import { PAUSE_CUT_RESUME } from './schedules/scripted-scenarios.js';
+import { STANDARD_SUCCESSION } from './schedules/successions.js';
 import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './schedules/twins.js';
 
 /** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
-export interface Classic extends Pick<Family, 'name' | 'needs'> {
+export interface StandardScenario extends Pick<Family, 'name' | 'needs'> {
   /** It counts as played only if its run had a confirmed fault of one of these kinds. */
   readonly kinds: readonly FaultKind[];
   readonly schedules: readonly DirectedSchedule[];
@@ -35,7 +35,7 @@ const BEHIND = { lastsMs: [600, 1200], pausesMs: [100, 300], outrunsLog: true } 
 
 export const LATE_MESSAGES = [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]];
 
-export const CUT_OFF_LEADER = classic(
+export const CUT_OFF_LEADER = scenario(
   'a cut-off leader',
   ['cut'],
   ['successor'],
@@ -43,7 +43,7 @@ export const CUT_OFF_LEADER = classic(
 );
 
 /** Finds a missing sync. */
-export const POWER_OF_ALL = classic(
+export const POWER_OF_ALL = scenario(
   'a power failure of all nodes',
   ['power'],
   ['any-crashes'],
@@ -54,7 +54,7 @@ export const POWER_OF_ALL = classic(
 );
 
 /** Finds a missing flush, and a wrong recovery. */
-export const KILL_OF_ALL = classic(
+export const KILL_OF_ALL = scenario(
   'a kill of all nodes',
   ['kill'],
   ['any-crashes'],
@@ -62,7 +62,7 @@ export const KILL_OF_ALL = classic(
 );
 
 /** Finds a stale read. */
-export const PAUSED_LEADER = classic(
+export const PAUSED_LEADER = scenario(
   'a paused leader',
   ['pause'],
   ['successor'],
@@ -70,7 +70,7 @@ export const PAUSED_LEADER = classic(
 );
 
 /** Finds quorums that share no honest node. Servers get it in `twin-runs.ts`. */
-export const TWINNED_LEADER = classic(
+export const TWINNED_LEADER = scenario(
   'a leader with a twin',
   ['byzantine'],
   ['twins'],
@@ -78,13 +78,13 @@ export const TWINNED_LEADER = classic(
 );
 
 /** What every hunt plays first, in this order. */
-export const CLASSICS: readonly Classic[] = [
+export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   CUT_OFF_LEADER,
   POWER_OF_ALL,
   KILL_OF_ALL,
   PAUSED_LEADER,
   // Snapshots that are taken, sent or installed wrongly.
-  classic(
+  scenario(
     'a node far behind',
     ['kill', 'cut'],
     ['successor'],
@@ -94,7 +94,7 @@ export const CLASSICS: readonly Classic[] = [
     ],
   ),
   // Files that belong together, and are written apart.
-  classic(
+  scenario(
     'crashes between writes',
     ['kill', 'power'],
     [],
@@ -105,20 +105,20 @@ export const CLASSICS: readonly Classic[] = [
     ],
   ),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  classic('held threads', ['pause'], ['program'], OWN_SWEEPS.map(withDefaults)),
+  scenario('held threads', ['pause'], ['program'], OWN_SWEEPS.map(withDefaults)),
   // Races with a change of role, or with the installation of a snapshot.
-  classic('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
+  scenario('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
-    ...classic('late messages', ['delay'], [], LATE_MESSAGES),
+    ...scenario('late messages', ['delay'], [], LATE_MESSAGES),
     prefers: 'append',
   },
   // Entries that are overwritten, and return or count as committed.
-  classic('a leader with a minority', ['cut'], ['successor'], [[MINORITY_LEADS]]),
+  scenario('a leader with a minority', ['cut'], ['successor'], [[MINORITY_LEADS]]),
   // Wrong votes, logs that are matched wrongly, and commits that come too early.
-  classic('several leaders in a row', ['cut'], ['successor', 'episodes'], [CLASSIC_SUCCESSION]),
+  scenario('several leaders in a row', ['cut'], ['successor', 'episodes'], [STANDARD_SUCCESSION]),
   // A forgotten vote.
-  classic(
+  scenario(
     'crashes in elections',
     ['cut'],
     ['successor'],
@@ -129,13 +129,13 @@ export const CLASSICS: readonly Classic[] = [
       ],
     ],
   ),
-  classic(
+  scenario(
     'changes of members',
     ['remove-member'],
     ['leader'],
     [[membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })]],
   ),
-  classic(
+  scenario(
     'failed writes',
     ['disk-error', 'disk-full'],
     [],
@@ -146,17 +146,19 @@ export const CLASSICS: readonly Classic[] = [
   ),
 ];
 
-/** The classics of a hunt whose guests are to have traitors. */
-export const ALL_CLASSICS: readonly Classic[] = [TWINNED_LEADER, ...CLASSICS];
+/** The standard scenarios of a hunt whose guests are to have traitors. */
+export const ALL_STANDARD_SCENARIOS: readonly StandardScenario[] = [TWINNED_LEADER, ...STANDARD_SCENARIOS];
 
 /** The state of a campaign before its first run. */
-export function unplayedClassics(hasTwins = false): ClassicsState {
-  return { unplayed: (hasTwins ? ALL_CLASSICS : CLASSICS).map(({ name }) => name), impossible: [] };
+export function unplayedScenarios(hasTwins = false): StandardScenariosState {
+  return { unplayed: (hasTwins ? ALL_STANDARD_SCENARIOS : STANDARD_SCENARIOS).map(({ name }) => name), impossible: [] };
 }
 
-/** The classics that no shard has played. */
-export function mergeClassics(shards: readonly Pick<HuntState, 'classics'>[]): ClassicsState | undefined {
-  const states = shards.flatMap(({ classics }) => classics ?? []);
+/** The standard scenarios that no shard has played. */
+export function mergeUnplayedScenarios(
+  shards: readonly Pick<HuntState, 'classics'>[],
+): StandardScenariosState | undefined {
+  const states = shards.flatMap(({ classics: scenarios }) => scenarios ?? []);
   const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
   const impossible = [...new Set(states.flatMap((state) => state.impossible))];
   const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
@@ -168,11 +170,11 @@ function withDefaults(schedule: DirectedSchedule): DirectedSchedule {
   return schedule.map((nemesis) => ({ ...nemesis, fixes: {} }));
 }
 
-function classic(
+function scenario(
   name: string,
-  kinds: Classic['kinds'],
-  needs: Classic['needs'],
-  schedules: Classic['schedules'],
-): Classic {
+  kinds: StandardScenario['kinds'],
+  needs: StandardScenario['needs'],
+  schedules: StandardScenario['schedules'],
+): StandardScenario {
   return { name, kinds, needs, schedules };
 }

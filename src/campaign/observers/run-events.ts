@@ -3,9 +3,9 @@ import { TryWatch } from '../changed/one-try.js';
 import type { RunRequest } from '../run-request.js';
 import type { Observer } from './observer.js';
 
-/** Tells whether a try showed its failure, or else whether it reached the decisive moment. */
-export function courseObserver({ options, tries: failure }: RunRequest): Observer {
-  invariant(failure, () => 'a request that observes the course names no failure');
+/** Tells whether a try showed its failure, or else whether it reached the triggering situation. */
+export function runEventsObserver({ options, tries: failure }: RunRequest): Observer {
+  invariant(failure, () => 'a request that observes the events names no failure');
   const watch = new TryWatch(options, failure);
   return { ...watch.listeners, conclude: (record) => ({ tried: watch.conclude(record) }) };
 }

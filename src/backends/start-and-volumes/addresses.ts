@@ -1,6 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import type { TiedMachine } from './machines.js';
+import type { ClusterMachine } from './machines.js';
 
 /** The address with another last number. */
 export function neighbourOf(address: string, last: number): string {
@@ -24,7 +24,7 @@ export function whyNotAddress(address: string, first: string): string | undefine
  * @throws AssayError `plugin` for addresses that do not fit into one network
  */
 export function fixedAddresses(
-  machines: readonly TiedMachine[],
+  machines: readonly ClusterMachine[],
   others: readonly string[],
 ): Map<MachineId, string> | undefined {
   const first = machines.find(({ address }) => address)?.address;

@@ -26,7 +26,7 @@ type Costs = ReadonlyMap<number, Cost>;
 
 /** A gap in which the key may change. */
 export interface Opening {
-  readonly course: KeyCourse;
+  readonly timeline: KeyTimeline;
   readonly gap: Gap;
   readonly change: Change | undefined;
   /** Whether the key is known not to change in this gap. A filler may then delete it only if it does not exist. */
@@ -66,7 +66,7 @@ interface Roots {
  * Tracks the possible states of one key through its facts and gaps, ignoring all other keys. This finds most
  * violations, rules out most fillers, and tells the search which writes the key still needs.
  */
-export class KeyCourse {
+export class KeyTimeline {
   readonly openings: Opening[] = [];
   private roots: Roots[] = [];
   private readonly counted: boolean;
@@ -85,7 +85,7 @@ export class KeyCourse {
     const { facts } = this.known;
     const change = facts.of(this.key).byRevision.get(gap.revision);
     const still = change === undefined && facts.isKnown(this.key, gap.revision, gap.revision);
-    const opening = { course: this, gap, change, still, writes: [], before: NONE, after: NONE, due: gap.revision };
+    const opening = { timeline: this, gap, change, still, writes: [], before: NONE, after: NONE, due: gap.revision };
     this.openings.push(opening);
     return opening;
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CLASSICS } from '../../../../../src/campaign/drawing/classics.js';
+import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
 import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
@@ -17,7 +17,7 @@ const catalogue = await loadCatalogue('.');
 const SERVERS = withImaginaryServers(catalogue);
 const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
 
-const KINDS = [...new Set(CLASSICS.flatMap(({ kinds }) => kinds))];
+const KINDS = [...new Set(STANDARD_SCENARIOS.flatMap(({ kinds }) => kinds))];
 
 /** The counts of a run with one confirmed fault of each of these kinds. */
 function countsWith(kinds: readonly FaultKind[]): RunSummary['counts'] {
@@ -48,7 +48,7 @@ async function hunted(
 const crashesOf = ({ nemeses }: RunOptions) =>
   nemeses.filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
 
-it('a hunt plays the classics first, in the same order for every seed, and says what it tested', async () => {
+it('a hunt plays the standard scenarios first, in the same order for every seed, and says what it tested', async () => {
   const firstFaults = async (seed: number) =>
     (await hunted({ seed }, { runs: 4 })).requests.map(({ options: { nemeses } }) => nemeses[0]?.name);
   expect(await firstFaults(1)).toEqual(['partition', 'power', 'kill', 'pause']);
@@ -63,7 +63,7 @@ it('a hunt plays the classics first, in the same order for every seed, and says 
   ]);
 });
 
-it('a hunt names the classics that it did not reach, was told to leave out, or lost to its budget', async () => {
+it('a hunt names the standard scenarios that it did not reach, was told to leave out, or lost to its budget', async () => {
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
   const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
   expect(lines[1]).toBe(
@@ -71,7 +71,7 @@ it('a hunt names the classics that it did not reach, was told to leave out, or l
   );
 });
 
-it('merged shards have played the classics of each', async () => {
+it('merged shards have played the standard scenarios of each', async () => {
   const shards = [];
   for (const index of [1, 2]) shards.push(await hunted({}, { runs: 12, shard: { index, of: 2 } }));
   expect(shards[0]?.lines[1]).toContain('the hunt ended first');
@@ -85,18 +85,18 @@ it('merged shards have played the classics of each', async () => {
   expect(describeHunted(record)).toEqual(whole.map((line) => line.replace(/ All other scenarios ran .*/, '')));
 });
 
-it('a server gets each classic once and briefly in two runs, and the hunt says when it had them all', async () => {
+it('a server gets each standard scenario once and briefly in two runs, and the hunt says when it had them all', async () => {
   const { requests, lines, record } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 });
   expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 2, after \d/);
   expect(record.hunt?.classics?.completed?.wallMs).toBeLessThanOrEqual(record.wallMs);
   const opening = requests.slice(0, 2).map(({ options }) => options);
   // The leader is cut off twice, to measure the election, once under reads alone, and once for long.
-  expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(CLASSICS.length + 3);
+  expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(STANDARD_SCENARIOS.length + 3);
   const holds = opening.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'stall'));
   expect(holds.map(({ options }) => `${options.at} ${options.rounds}`)).toEqual(['own-code 150', 'rare 10']);
 });
 
-it('the classics that a run has left out come first in the next', async () => {
+it('the standard scenarios that a run has left out come first in the next', async () => {
   const endsEarly = ({ number, options }: RunRequest) =>
     number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, endsEarly);
@@ -111,7 +111,7 @@ it('the episodes that a run has left out count as not played', async () => {
   expect(lines[1]).toMatch(/^Standard fault scenarios that did not run: a power failure of all nodes, /);
 });
 
-it('a classic that injected no fault counts as not played, although its audits crashed the nodes', async () => {
+it('a standard scenario that injected no fault counts as not played, although its audits crashed the nodes', async () => {
   const withoutHolds = ({ number }: RunRequest) =>
     number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);

@@ -41,8 +41,8 @@ export interface Invocation {
   isOk: boolean;
 }
 
-/** The course that a run takes: its faults, and what each of them meets. */
-export class Course {
+/** The events of a run: its faults, and what each of them meets. */
+export class RunEvents {
   /** The start of the load. */
   startUs: Micros = 0;
   /** Whether a node, or a thread of one, has ended by itself. */

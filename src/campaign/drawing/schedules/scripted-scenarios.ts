@@ -4,11 +4,11 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { type DirectedNemesis, type DirectedSchedule, kill, partition, pause, power } from './notation.js';
 
-/** The sequences for one cluster of servers. Hunts and certifications take theirs from here. */
-export interface Sequences {
+/** The scenarios for one cluster of servers. Hunts and certifications take theirs from here. */
+export interface ScriptedScenarios {
   /** The kinds of fault that they can aim at a node. */
   readonly kinds: readonly FaultKind[];
-  readonly classics: readonly DirectedSchedule[];
+  readonly standard: readonly DirectedSchedule[];
   /** One for each fault that takes the leader away. */
   readonly onLeader: readonly DirectedSchedule[];
   /** One in which each of these kinds meets every other. `isShort` saves most restarts. */
@@ -16,28 +16,35 @@ export interface Sequences {
 }
 
 /** @param hasNoSuccessor whether the system has no leader, or no other node can take over from it */
-export function sequencesFor(able: readonly FaultKind[], hasNoSuccessor: boolean, catalogue: Catalogue): Sequences {
+export function scriptedScenariosFor(
+  able: readonly FaultKind[],
+  hasNoSuccessor: boolean,
+  catalogue: Catalogue,
+): ScriptedScenarios {
   const kinds = aimable(able, catalogue);
-  const fitted = (sequence: DirectedSchedule) => (hasNoSuccessor ? withoutSuccessor(sequence) : sequence);
+  const fitted = (scenario: DirectedSchedule) => (hasNoSuccessor ? withoutSuccessor(scenario) : scenario);
   return {
     kinds,
-    classics: classicSequences(kinds).map(fitted),
+    standard: standardScripts(kinds).map(fitted),
     onLeader: onLostLeader(kinds).map(fitted),
     meeting: (among, isShort) => fitted(allMeeting(aimable(among, catalogue), isShort)),
   };
 }
 
-/** Sequences per run. They share one cluster, because starting a cluster takes as long as a sequence. */
-const SEQUENCES = 4;
+/** Scenarios per run. They share one cluster, because starting a cluster takes as long as a scenario. */
+const SCENARIOS_PER_RUN = 4;
 
-/** How many kinds of fault the last sequence combines. */
+/** How many kinds of fault the last scenario combines. */
 const MEETING = 3;
 
-/** A sample of the sequences that a certification plays: once at the usual rate, and once at the highest. */
-export function someSequences({ kinds, classics, onLeader, meeting }: Sequences, random: Random): DirectedSchedule[] {
+/** A sample of the scenarios that a certification plays: once at the usual rate, and once at the highest. */
+export function sampleScriptedScenarios(
+  { kinds, standard, onLeader, meeting }: ScriptedScenarios,
+  random: Random,
+): DirectedSchedule[] {
   const last = meeting(random.shuffle(kinds).slice(0, MEETING));
-  const steps = [...random.shuffle([...classics, ...onLeader]).slice(0, SEQUENCES - 1), last].flat();
-  // The run needs no time for rounds: it lasts until its sequences have ended.
+  const steps = [...random.shuffle([...standard, ...onLeader]).slice(0, SCENARIOS_PER_RUN - 1), last].flat();
+  // The run needs no time for rounds: it lasts until its scenarios have ended.
   const usual = steps.map((step) => ({ ...step, rounds: 0 }));
   return [usual, usual.map((step) => ({ ...step, isBusy: true }))];
 }
@@ -45,9 +52,9 @@ export function someSequences({ kinds, classics, onLeader, meeting }: Sequences,
 /** The fixed wait that replaces a failover: about two election times. */
 const FAILOVER_MS = 1500;
 
-/** Adapts a sequence to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
-function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
-  return sequence
+/** Adapts a scenario to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
+function withoutSuccessor(scenario: DirectedSchedule): DirectedSchedule {
+  return scenario
     .filter(({ options }) => options.after !== 'election')
     .map((step) => {
       const { until, ...options } = step.options;
@@ -72,7 +79,7 @@ export const PAUSE_CUT_RESUME = [
  * Schedules whose steps wait for each other and target one node. Runs of servers are too few and too slow to hit these
  * cases by chance.
  */
-const CLASSIC_SEQUENCES: readonly DirectedSchedule[] = [
+const STANDARD_SCRIPTS: readonly DirectedSchedule[] = [
   PAUSE_CUT_RESUME,
   // A leader is cut off just after its election, while the one before it is still cut off.
   [
@@ -99,7 +106,7 @@ const atLeader = (name: string, options: Aim['options'] = {}): Aim => ({
 const onLinks = (options: Aim['options']): Aim => ({ name: 'packet', options: { links: 'one-node', ...options } });
 
 /**
- * How a sequence injects each kind of fault on its node, in the order in which the faults are stacked. The lasting ones
+ * How a scenario injects each kind of fault on its node, in the order in which the faults are stacked. The lasting ones
  * are mild, because the node must restart while they are active.
  */
 const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
@@ -122,20 +129,20 @@ const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
   ['remove-member', { name: 'membership', options: { change: 'leader' } }],
 ]);
 
-/** Filters `kinds` to those that a sequence can aim at a node, in the order of `AIMS`. */
+/** Filters `kinds` to those that a scenario can aim at a node, in the order of `AIMS`. */
 function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
   return [...AIMS]
     .filter(([kind, { name }]) => kinds.includes(kind) && isBuiltInNemesis(name, catalogue))
     .map(([kind]) => kind);
 }
 
-/** The classic sequences, reduced to the steps that these kinds of fault can perform. */
-function classicSequences(kinds: readonly FaultKind[]): DirectedSchedule[] {
+/** The standard scenarios, reduced to the steps that these kinds of fault can perform. */
+function standardScripts(kinds: readonly FaultKind[]): DirectedSchedule[] {
   const supports = (name: string) => kinds.some((kind) => AIMS.get(kind)?.name === name);
   // After a kill, a node still forgets everything that it has not written.
   const orKill = (each: DirectedNemesis) =>
     each.name === 'power' && !supports('power') ? { ...each, name: 'kill' } : each;
-  return CLASSIC_SEQUENCES.map((each) => each.map(orKill))
+  return STANDARD_SCRIPTS.map((each) => each.map(orKill))
     .filter(([first]) => first && supports(first.name))
     .map((each) => each.filter(({ name }) => supports(name)));
 }
@@ -146,7 +153,7 @@ const [PAUSED, CUT_OFF] = PAUSE_CUT_RESUME;
 const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
 
 /**
- * The sequence "pause, cut off, resume", and the same with each other fault that takes a node down. Those other faults
+ * The scenario "pause, cut off, resume", and the same with each other fault that takes a node down. Those other faults
  * hit a leader whose disk is slow.
  */
 function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
@@ -181,7 +188,7 @@ const SERVED = { lastsMs: [200, 300], pausesMs: [50, 100] } as const;
 const IN_A_ROW = 3;
 
 /**
- * Builds sequences for the pairs of faults that {@link onLostLeader} does not cover. Each sequence starts at the
+ * Builds scenarios for the pairs of faults that {@link onLostLeader} does not cover. Each scenario starts at the
  * current leader.
  *
  * Faults that leave the node running are stacked on the leader, and stay active while it is paused and cut off. Faults

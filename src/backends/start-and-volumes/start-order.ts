@@ -6,7 +6,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import { runBriefly } from '../run-briefly.js';
 import type { HealthCheck } from './health-check.js';
-import type { TiedMachine } from './machines.js';
+import type { ClusterMachine } from './machines.js';
 
 const PAUSE_US = { look: 20_000, failedCheck: 250_000 } as const;
 
@@ -32,10 +32,10 @@ export interface Starter {
 }
 
 /** @throws AssayError `plugin` unless there is an order in which all machines can start */
-export function requireOrder(machines: readonly TiedMachine[]): void {
+export function requireOrder(machines: readonly ClusterMachine[]): void {
   const byId = new Map(machines.map((machine) => [machine.id, machine]));
   const cleared = new Set<MachineId>();
-  const visit = ({ id, dependsOn = {} }: TiedMachine, waiting: readonly MachineId[]): void => {
+  const visit = ({ id, dependsOn = {} }: ClusterMachine, waiting: readonly MachineId[]): void => {
     if (cleared.has(id)) return;
     if (waiting.includes(id)) {
       const cycle = [...waiting.slice(waiting.indexOf(id) + 1), id].join(', which depends on ');
@@ -81,11 +81,11 @@ export function requireOrder(machines: readonly TiedMachine[]): void {
  * @param machines that have passed {@link requireOrder}
  * @throws AssayError `not-ready` if a machine waits in vain
  */
-export async function startInOrder(machines: readonly TiedMachine[], starter: Starter): Promise<void> {
+export async function startInOrder(machines: readonly ClusterMachine[], starter: Starter): Promise<void> {
   await new Starts(machines, starter).all();
 }
 
-type State = NonNullable<TiedMachine['dependsOn']>[MachineId];
+type State = NonNullable<ClusterMachine['dependsOn']>[MachineId];
 
 function isInVain(error: unknown): error is AssayError {
   return error instanceof AssayError && error.code === 'not-ready';
@@ -96,7 +96,7 @@ class Starts {
   private failure: { readonly error: unknown } | undefined;
 
   constructor(
-    private readonly machines: readonly TiedMachine[],
+    private readonly machines: readonly ClusterMachine[],
     private readonly starter: Starter,
   ) {}
 
@@ -118,13 +118,13 @@ class Starts {
   }
 
   private isRequired(id: MachineId, state: State): boolean {
-    const needsIt = ({ dependsOn, startsWithout }: TiedMachine) =>
+    const needsIt = ({ dependsOn, startsWithout }: ClusterMachine) =>
       dependsOn?.[id] === state && !startsWithout?.includes(id);
     return state === 'started' || this.machines.some(needsIt);
   }
 
   private async reach(id: MachineId, state: State): Promise<void> {
-    const machine = this.machines.find((each) => each.id === id) as TiedMachine;
+    const machine = this.machines.find((each) => each.id === id) as ClusterMachine;
     if (state !== 'started') {
       await this.until(id, 'started');
       return state === 'healthy' ? this.untilHealthy(machine) : this.untilCompleted(id);
@@ -170,7 +170,7 @@ class Starts {
     }
   }
 
-  private async untilHealthy({ id, healthCheck = [], healthTimeoutMs }: TiedMachine): Promise<void> {
+  private async untilHealthy({ id, healthCheck = [], healthTimeoutMs }: ClusterMachine): Promise<void> {
     const { clock } = this.starter;
     const found = healthCheck === 'image' ? this.starter.healthCheckOf(id) : { command: healthCheck };
     if (!found)

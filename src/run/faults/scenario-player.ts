@@ -16,7 +16,7 @@ import { type Aim, FILE_WAIT_MS } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import { drawEpisode, holdMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
 
-interface SequencesContext {
+interface ScenarioContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly random: Random;
@@ -52,7 +52,7 @@ interface SequencesContext {
 const POLL_US = usFromMs(20);
 
 /**
- * How long a sequence waits for a serving cluster to report a single leader, and for a node that another fault holds.
+ * How long a scenario waits for a serving cluster to report a single leader, and for a node that another fault holds.
  */
 const SETTLE_MS = 10_000;
 
@@ -65,7 +65,7 @@ const LEADER_PATIENCE = 3;
 /** How long nodes stay down for a change of members. A correct system may refuse the change until they are back. */
 const CHANGE_MS = LONGEST_REFUSAL_MS + 2000;
 
-/** A step of a sequence whose faults have been injected. */
+/** A step of a scenario whose faults have been injected. */
 interface Played {
   /** Whether the step's duration has passed. Healing may take much longer. */
   isReleased: boolean;
@@ -81,19 +81,19 @@ interface Played {
 }
 
 /**
- * Plays the nemeses that have the option `after` as steps of sequences: one round each, in the given order. A step with
- * `after=calm` or `after=rounds` begins a new sequence. Its steps target the same node, unless one of them names another.
+ * Plays the nemeses that have the option `after` as steps of scenarios: one round each, in the given order. A step with
+ * `after=calm` or `after=rounds` begins a new scenario. Its steps target the same node, unless one of them names another.
  *
  * Steps wait for events, not for the clock, so a slow machine does not change which faults overlap.
  */
-export class FaultSequences {
+export class ScenarioPlayer {
   /** For each answering node: when its latest successful update was invoked. */
   private readonly updatesUs = new Map<NodeId | undefined, Micros>();
 
   readonly progress = { begun: 0, of: 0 };
 
   constructor(
-    private readonly context: SequencesContext,
+    private readonly context: ScenarioContext,
     private readonly injector: FaultInjector,
     private readonly rounds: NemesisRounds,
   ) {}
@@ -114,12 +114,12 @@ export class FaultSequences {
     const episode = steps[0]?.episode;
     const own = episode === undefined ? random : random.fork(`episode ${episode}`);
     const turns = own.fork('victims').shuffle(nodes);
-    for (const [number, sequence] of sequencesOf(steps).entries()) {
-      if (sequence[0]?.after === 'rounds') await rounds;
-      // A sequence with `until=evidence` only exists to add evidence. Skip it if there is enough, or if a lasting fault
+    for (const [number, scenario] of scenariosOf(steps).entries()) {
+      if (scenario[0]?.after === 'rounds') await rounds;
+      // A scenario with `until=evidence` only exists to add evidence. Skip it if there is enough, or if a lasting fault
       // is in force: a second fault could leave no quorum.
       const isSpare = () => this.context.hasEvidence() || this.injector.inForce().length > 0;
-      if (sequence[0]?.until === 'evidence' && isSpare()) continue;
+      if (scenario[0]?.until === 'evidence' && isSpare()) continue;
       if (this.injector.hasLostNode) {
         note('a node has not come back, so the remaining sequences of faults are left out');
         return;
@@ -130,29 +130,29 @@ export class FaultSequences {
         if (!signal.aborted) note('the cluster serves no update, so the remaining sequences of faults are left out');
         return;
       }
-      await sleep(clock, usFromMs(sequence[0]?.intervalMs ?? 0));
+      await sleep(clock, usFromMs(scenario[0]?.intervalMs ?? 0));
       if (!leaderless) await this.until(() => leaders().length === 1, SETTLE_MS);
       const [wanted = turns[number % turns.length] as NodeId] = leaders();
-      const kinds = sequence.flatMap((step) => step.kinds);
+      const kinds = scenario.flatMap((step) => step.kinds);
       const victim = this.injector.faulty.victimFor(kinds, wanted);
       // A schedule does not record this renewal, and a hunt's runs with episodes or a last resort are made to be shrunk.
-      if (number > 0 && episode === undefined && sequence[0]?.until !== 'evidence') this.context.renewKeys();
-      await this.play(sequence, victim, own.fork(`sequence ${number}`));
+      if (number > 0 && episode === undefined && scenario[0]?.until !== 'evidence') this.context.renewKeys();
+      await this.play(scenario, victim, own.fork(`sequence ${number}`));
     }
   }
 
-  private async play(sequence: readonly PlannedNemesis[], first: NodeId, random: Random): Promise<void> {
+  private async play(scenario: readonly PlannedNemesis[], first: NodeId, random: Random): Promise<void> {
     const { clock, nodes, leaders, note, signal } = this.context;
     const victims = [first, ...random.fork('victims').shuffle(nodes.filter((node) => node !== first))];
     const played: Played[] = [];
-    const mayKill = sequence.some(({ kinds }) => kinds.includes('kill'));
+    const mayKill = scenario.some(({ kinds }) => kinds.includes('kill'));
     let victim = first;
     try {
-      for (const [place, step] of sequence.entries()) {
+      for (const [place, step] of scenario.entries()) {
         const previous = played.at(-1);
         const healed =
           previous && step.after === 'heal' ? this.untilHealed([...played], mayKill ? victim : undefined) : undefined;
-        // The end of the sequence awaits the same heals, and throws their errors.
+        // The end of the scenario awaits the same heals, and throws their errors.
         if (step.at) healed?.catch(() => {});
         else if (healed) await healed;
         if (previous && step.after === 'election') {
@@ -179,14 +179,14 @@ export class FaultSequences {
           note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its sequence`);
           continue;
         }
-        // The first step may choose another node, as a leadership transfer does. The rest of the sequence follows it.
+        // The first step may choose another node, as a leadership transfer does. The rest of the scenario follows it.
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
         const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`), entered);
         if (step.after === 'leader') for (const each of played) each.handOver();
         if (previous?.waitsForFault) previous.handOver();
         played.push(begun);
         // The last leader gets its operations too.
-        if (place === sequence.length - 1 && sequence.some(({ until }) => until === 'next')) await this.untilLed();
+        if (place === scenario.length - 1 && scenario.some(({ until }) => until === 'next')) await this.untilLed();
       }
       await this.untilHealed(played, mayKill ? victim : undefined);
       for (const step of played.toReversed()) {
@@ -384,16 +384,16 @@ export class FaultSequences {
   }
 }
 
-function sequencesOf(steps: readonly PlannedNemesis[]): PlannedNemesis[][] {
-  const sequences: PlannedNemesis[][] = [];
+function scenariosOf(steps: readonly PlannedNemesis[]): PlannedNemesis[][] {
+  const scenarios: PlannedNemesis[][] = [];
   for (const step of steps) {
-    if (step.after === 'calm' || step.after === 'rounds' || sequences.length === 0) sequences.push([]);
-    sequences.at(-1)?.push(step);
+    if (step.after === 'calm' || step.after === 'rounds' || scenarios.length === 0) scenarios.push([]);
+    scenarios.at(-1)?.push(step);
   }
-  return sequences;
+  return scenarios;
 }
 
-/** The heal promises of the steps that do not wait for the end of their sequence. */
+/** The heal promises of the steps that do not wait for the end of their scenario. */
 function healing(played: readonly Played[]): Promise<void>[] {
   return played.filter(({ waitsForEnd }) => !waitsForEnd).map(({ healed }) => healed);
 }

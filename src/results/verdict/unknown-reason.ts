@@ -1,19 +1,19 @@
-import type { Doubt } from '../store/campaign-record.js';
+import type { UnknownReason } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
 import { NOT_READY } from './slow-service.js';
 import { UNKNOWNS } from './unknowns.js';
 
-export type { Doubt };
+export type { UnknownReason };
 
 const GRAVEST_FIRST = Object.keys(UNKNOWNS);
 
 /** Why a run is unknown. Undefined if it is not. */
-export function doubtOf({
+export function unknownReasonOf({
   verdict,
   checks,
   error,
   counts,
-}: Pick<RunRecord, 'verdict' | 'checks' | 'error'> & Partial<Pick<RunRecord, 'counts'>>): Doubt | undefined {
+}: Pick<RunRecord, 'verdict' | 'checks' | 'error'> & Partial<Pick<RunRecord, 'counts'>>): UnknownReason | undefined {
   if (verdict !== 'unknown') return undefined;
   const [gravest] = checks
     .filter((check) => check.verdict === 'unknown')
@@ -31,6 +31,6 @@ export function doubtOf({
   return { reason: error?.code === 'spun' ? 'spun' : 'harness', summary: error?.message ?? 'the run did not finish' };
 }
 
-function rankOf({ reason, isSafety }: Doubt): number {
+function rankOf({ reason, isSafety }: UnknownReason): number {
   return GRAVEST_FIRST.indexOf(reason) - (isSafety ? 0.5 : 0);
 }

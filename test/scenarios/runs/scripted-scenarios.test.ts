@@ -39,7 +39,7 @@ async function runWith(nemesis: string, more: Partial<RunOptions> = {}, own = ca
   return { record, events, spans: spansOf(events), leaderAt };
 }
 
-describe('a sequence of faults', () => {
+describe('a scripted scenario', () => {
   it('pauses the leader until the others serve, cuts it off meanwhile, and resumes it first, beyond the time limit', async () => {
     const { record, events, spans, leaderAt } = await runWith(`${PAUSE_CUT_RESUME},${PAUSE_CUT_RESUME}`);
     expect(spans.map(({ kind }) => kind)).toEqual(['pause', 'cut', 'pause', 'cut']);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { compareCourse, type Step, stepsOf } from '../../../../src/campaign/changed/decisive-moment.js';
 import { TryWatch, toldBy, tryOf } from '../../../../src/campaign/changed/one-try.js';
+import { compareEvents, type Step, stepsOf } from '../../../../src/campaign/changed/triggering-situation.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { DiskLoss } from '../../../../src/core/ports/disk-loss.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import type { Functions } from '../../../../src/core/ports/functions.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import type { Met } from '../../../../src/results/store/schedule.js';
-import { Course } from '../../../../src/run/record/course.js';
+import { RunEvents } from '../../../../src/run/record/run-events.js';
 import { anomaly, COUNTS, check, runWith } from '../../results/verdict/sample-runs.js';
 import { LOST, RUN } from '../bugs/sample-bugs.js';
 
@@ -16,16 +16,16 @@ const power = (...nodes: string[]): Fault => ({ kind: 'power', nodes });
 const kill = (...nodes: string[]): Fault => ({ kind: 'kill', nodes });
 
 /** The load begins at 1 s. A write to k runs from 2 s to 3 s, and one to l from 4 s on. */
-function courseOf(...events: RunEvent[]): Course {
-  const course = new Course();
+function eventsOf(...events: RunEvent[]): RunEvents {
+  const runEvents = new RunEvents();
   const load: RunEvent[] = [
     { kind: 'phase', phase: 'load', timeUs: SECOND },
     { kind: 'invoke', timeUs: 2 * SECOND, process: 0, f: 'write', key: 'k' },
     { kind: 'ok', timeUs: 3 * SECOND, process: 0, f: 'write', key: 'k' },
     { kind: 'invoke', timeUs: 4 * SECOND, process: 0, f: 'write', key: 'l' },
   ];
-  for (const event of [...load, ...events]) course.onEvent(event);
-  return course;
+  for (const event of [...load, ...events]) runEvents.onEvent(event);
+  return runEvents;
 }
 
 const [K, L] = [SECOND, 3 * SECOND];
@@ -45,7 +45,7 @@ function step(seconds: number, met: Met = {}, more: Partial<Step> = {}): Step {
 }
 
 function compared(steps: Step[], events: RunEvent[], byRole?: boolean): string {
-  const { isReached, isPlayed, isCutElsewhere, how } = compareCourse(steps, courseOf(...events), byRole) ?? {};
+  const { isReached, isPlayed, isCutElsewhere, how } = compareEvents(steps, eventsOf(...events), byRole) ?? {};
   return `${isPlayed ? (isReached ? 'reached' : 'diverted') : 'missed'}${isCutElsewhere ? ' elsewhere' : ''}: ${how}`;
 }
 
@@ -80,7 +80,7 @@ describe('a step', () => {
     expect(compared([step(5, { leader: 'n1' }), step(6)], [struck(5)])).toBe(
       `missed: at ${FAULT}, no node was the leader instead of n1`,
     );
-    expect(compareCourse([], courseOf(struck(5)))).toBeUndefined();
+    expect(compareEvents([], eventsOf(struck(5)))).toBeUndefined();
   });
 
   it('at a function is the fault that began to wait at about its time', () => {
@@ -118,10 +118,10 @@ const bytes = (length: number, from: number): DiskLoss => ({
   ...{ hasGap: false, hasReplaced: false, isOnlyPosix: false },
 });
 
-function courseLosing(...losses: DiskLoss[]): Course {
-  const course = courseOf(struck(5, power('n2')));
-  course.onDiskLoss(5 * SECOND, 'n2', losses);
-  return course;
+function eventsLosing(...losses: DiskLoss[]): RunEvents {
+  const runEvents = eventsOf(struck(5, power('n2')));
+  runEvents.onDiskLoss(5 * SECOND, 'n2', losses);
+  return runEvents;
 }
 
 describe('a power failure', () => {
@@ -155,7 +155,7 @@ describe('a power failure', () => {
       [false, 'At 5.000 s, n2 kept the rename of wal, which it lost in the failing run.', SOONER],
     ],
   ])('that %s says so', (_name, lost, now, told) => {
-    const { isCutElsewhere, losses = [] } = compareCourse([step(5, {}, { lost })], courseLosing(...now)) ?? {};
+    const { isCutElsewhere, losses = [] } = compareEvents([step(5, {}, { lost })], eventsLosing(...now)) ?? {};
     expect([isCutElsewhere, ...losses]).toEqual(told);
   });
 
@@ -203,13 +203,13 @@ describe('a try', () => {
       { outcome: 'diverted', why: 'a power failure truncated a file at a different offset', other },
     ],
   ])('%# says why it counts or not', (record, tried) => {
-    expect(tryOf(record, courseLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
+    expect(tryOf(record, eventsLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
   });
 
   it("counts beside another sanitizer's report, but not beside another crash", () => {
     const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put' };
     const beside = (kind: string) => runWith([check('crashes', { anomalies: [anomaly(kind, { place: 'get' })] })]);
-    expect([race.rule, 'panic'].map((kind) => tryOf(beside(kind), new Course(), race).outcome)).toEqual([
+    expect([race.rule, 'panic'].map((kind) => tryOf(beside(kind), new RunEvents(), race).outcome)).toEqual([
       'passed',
       'missed',
     ]);
@@ -223,7 +223,7 @@ describe('a try', () => {
     const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put+1: data race' };
     const record = runWith([check('crashes', { anomalies: [anomaly(race.rule, { place })] })]);
     const crash: RunEvent = { kind: 'crash', timeUs: SECOND, node: 'n1', cause: 'panic', log: ['WARNING: DATA RACE'] };
-    expect(tryOf(record, courseOf(survives ? { ...crash, hasSurvived: true } : crash), race).outcome).toBe(outcome);
+    expect(tryOf(record, eventsOf(survives ? { ...crash, hasSurvived: true } : crash), race).outcome).toBe(outcome);
   });
 
   it('gives the present name of a failure that an older version has named', () => {
@@ -233,7 +233,7 @@ describe('a try', () => {
   });
 
   it('without operations needs none to succeed', () => {
-    expect(tryOf(runWith([HELD], { counts: { ...COUNTS, ok: 0 } }), new Course(), LOST).outcome).toBe('passed');
+    expect(tryOf(runWith([HELD], { counts: { ...COUNTS, ok: 0 } }), new RunEvents(), LOST).outcome).toBe('passed');
   });
 
   it('tells its violation by the best story that the run has', () => {

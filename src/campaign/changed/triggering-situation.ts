@@ -13,7 +13,7 @@ import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
 import type { Met, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { type Failure, findingOf } from '../../results/verdict/failure.js';
 import { describeFault } from '../../results/words/describe-fault.js';
-import { Course, type Invocation, isDone, isUnderWay } from '../../run/record/course.js';
+import { type Invocation, isDone, isUnderWay, RunEvents } from '../../run/record/run-events.js';
 
 /** A fault that came before a violation. */
 export type Step = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost' | 'leader'> & { readonly met: Met };
@@ -38,7 +38,7 @@ interface Struck {
   readonly event: FaultEvent;
 }
 
-const OTHER_COURSE = { isReached: false, losses: [], isCutElsewhere: false } as const;
+const OTHER_EVENTS = { isReached: false, losses: [], isCutElsewhere: false } as const;
 
 /** The wait for a function begins at the same time in both runs, unless they differ much. */
 const SAME_WAIT_US = 50_000;
@@ -55,12 +55,12 @@ export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step
   const file = recordedFile(folder.file(HISTORY_FILE));
   const finding = findingOf((await folder.readRecord()).checks, failure);
   if (!finding || !existsSync(file)) return [];
-  const course = new Course();
-  for await (const event of readEvents(file)) course.onEvent(event);
-  const mets = course.metAt(course.injections.map(beganUsOf), finding.anomaly);
-  return course.injections.flatMap((event, place) => {
+  const runEvents = new RunEvents();
+  for await (const event of readEvents(file)) runEvents.onEvent(event);
+  const mets = runEvents.metAt(runEvents.injections.map(beganUsOf), finding.anomaly);
+  return runEvents.injections.flatMap((event, place) => {
     const [{ fault, at }, met] = [event, mets[place]];
-    return met ? [{ fromUs: dueUsOf(event, course), fault, ...(at && { at }), met }] : [];
+    return met ? [{ fromUs: dueUsOf(event, runEvents), fault, ...(at && { at }), met }] : [];
   });
 }
 
@@ -80,41 +80,41 @@ export async function withSteps(schedule: Schedule, folder: RunFolder, failure: 
  *
  * @param byRole whether any node may lead, because the faults were aimed by role
  */
-export function compareCourse(steps: readonly Step[], course: Course, byRole = false): Comparison | undefined {
-  const unmatched = new Set(course.injections);
+export function compareEvents(steps: readonly Step[], runEvents: RunEvents, byRole = false): Comparison | undefined {
+  const unmatched = new Set(runEvents.injections);
   const losses: OtherLoss[] = [];
   let last: Struck | undefined;
   let difference: string | undefined;
   for (const step of steps.toSorted((left, right) => left.fromUs - right.fromUs)) {
-    const event = matchOf(step, [...unmatched], course, byRole);
-    if (!event) return { ...OTHER_COURSE, isPlayed: false, how: difference ?? missed(step, course) };
+    const event = matchOf(step, [...unmatched], runEvents, byRole);
+    if (!event) return { ...OTHER_EVENTS, isPlayed: false, how: difference ?? missed(step, runEvents) };
     const struck = { step, event };
     const leaders = byRole
-      ? (missedElection(last, struck, course) ?? sparedLeader(struck, course))
-      : otherLeader(struck, course);
-    difference ??= leaders ?? otherOperations(struck, course);
+      ? (missedElection(last, struck, runEvents) ?? sparedLeader(struck, runEvents))
+      : otherLeader(struck, runEvents);
+    difference ??= leaders ?? otherOperations(struck, runEvents);
     unmatched.delete(event);
-    losses.push(...otherLosses(step, event, course));
+    losses.push(...otherLosses(step, event, runEvents));
     last = struck;
   }
   if (!last) return undefined;
-  if (difference) return { ...OTHER_COURSE, isPlayed: true, how: difference };
+  if (difference) return { ...OTHER_EVENTS, isPlayed: true, how: difference };
   const isCutElsewhere = losses.some(({ isSpared }) => !isSpared);
   const sentences = losses.slice(0, MOST_FILES).map(({ sentence }) => sentence);
   if (losses.length > 0 && !isCutElsewhere) sentences.push('So the program now syncs sooner, or writes later.');
   if (losses.length === 0 && steps.some(({ lost = [] }) => lost.length > 0))
     sentences.push('The power failures truncated the files as in the failing run.');
-  const how = describeMet(last.step.met, last.event, course);
+  const how = describeMet(last.step.met, last.event, runEvents);
   return { isReached: true, isPlayed: true, how, losses: sentences, isCutElsewhere };
 }
 
 function matchOf(
   { fromUs, fault, at }: Step,
   events: readonly FaultEvent[],
-  course: Course,
+  runEvents: RunEvents,
   byRole: boolean,
 ): FaultEvent | undefined {
-  const distanceUs = (event: FaultEvent) => Math.abs(dueUsOf(event, course) - fromUs);
+  const distanceUs = (event: FaultEvent) => Math.abs(dueUsOf(event, runEvents) - fromUs);
   const alike = events.filter(
     (event) => event.fault.kind === fault.kind && (at ? event.at && distanceUs(event) <= SAME_WAIT_US : !event.at),
   );
@@ -122,45 +122,45 @@ function matchOf(
   return (onSameNodes.length > 0 ? onSameNodes : alike).sort((left, right) => distanceUs(left) - distanceUs(right))[0];
 }
 
-function missed({ fault, at }: Step, course: Course): string {
+function missed({ fault, at }: Step, runEvents: RunEvents): string {
   return at
     ? `${at.node} did not ${isFileOperation(at.function) ? 'reach' : 'enter'} \`${shortName(at.function)}\``
-    : `the fault "${nameOf(fault, course)}" did not happen`;
+    : `the fault "${nameOf(fault, runEvents)}" did not happen`;
 }
 
-function otherLeader({ step: { met }, event }: Struck, course: Course): string | undefined {
-  const leader = course.leaders.at(beganUsOf(event));
+function otherLeader({ step: { met }, event }: Struck, runEvents: RunEvents): string | undefined {
+  const leader = runEvents.leaders.at(beganUsOf(event));
   if (met.leader === undefined || leader === met.leader) return undefined;
-  return `at ${describeEvent(event, course)}, ${leader ?? 'no node'} was the leader instead of ${met.leader}`;
+  return `at ${describeEvent(event, runEvents)}, ${leader ?? 'no node'} was the leader instead of ${met.leader}`;
 }
 
 /** If the leader had changed since the fault before, there must have been an election. Any node may win it. */
-function missedElection(before: Struck | undefined, { step, event }: Struck, course: Course): string | undefined {
+function missedElection(before: Struck | undefined, { step, event }: Struck, runEvents: RunEvents): string | undefined {
   if (step.met.leader === undefined || step.met.leader === before?.step.met.leader) return undefined;
   const sinceUs = before ? beganUsOf(before.event) : 0;
-  if (course.leaders.electedUs.some((timeUs) => sinceUs <= timeUs && timeUs <= beganUsOf(event))) return undefined;
-  return `at ${describeEvent(event, course)}, no ${before ? 'new ' : ''}leader had been elected`;
+  if (runEvents.leaders.electedUs.some((timeUs) => sinceUs <= timeUs && timeUs <= beganUsOf(event))) return undefined;
+  return `at ${describeEvent(event, runEvents)}, no ${before ? 'new ' : ''}leader had been elected`;
 }
 
-function sparedLeader({ step: { fault, leader }, event }: Struck, course: Course): string | undefined {
+function sparedLeader({ step: { fault, leader }, event }: Struck, runEvents: RunEvents): string | undefined {
   if (leader === undefined || !('nodes' in fault) || !nodesOf(fault).includes(leader)) return undefined;
-  const now = course.leaders.at(beganUsOf(event));
+  const now = runEvents.leaders.at(beganUsOf(event));
   return now && nodesOf(event.fault).includes(now)
     ? undefined
-    : `${describeEvent(event, course)} did not hit the leader`;
+    : `${describeEvent(event, runEvents)} did not hit the leader`;
 }
 
-function otherOperations({ step: { met }, event }: Struck, course: Course): string | undefined {
+function otherOperations({ step: { met }, event }: Struck, runEvents: RunEvents): string | undefined {
   const timeUs = beganUsOf(event);
-  const when = `at ${describeEvent(event, course)}`;
+  const when = `at ${describeEvent(event, runEvents)}`;
   const lacking = (list: readonly Micros[] = [], holds: (operation: Invocation) => boolean) =>
-    list.find((atUs) => !course.operations.some((each) => each.atUs === atUs && holds(each)));
+    list.find((atUs) => !runEvents.operations.some((each) => each.atUs === atUs && holds(each)));
   const undone = lacking(met.done, (each) => isDone(each, timeUs));
-  if (undone !== undefined) return `${when}, ${describeOperation(undone, course)} had not succeeded`;
+  if (undone !== undefined) return `${when}, ${describeOperation(undone, runEvents)} had not succeeded`;
   const idle = lacking(met.underWay, (each) => isUnderWay(each, timeUs));
-  if (idle !== undefined) return `${when}, ${describeOperation(idle, course)} was not in progress`;
+  if (idle !== undefined) return `${when}, ${describeOperation(idle, runEvents)} was not in progress`;
   const failed = lacking(met.later, ({ isOk }) => isOk);
-  return failed === undefined ? undefined : `${describeOperation(failed, course)} did not succeed`;
+  return failed === undefined ? undefined : `${describeOperation(failed, runEvents)} did not succeed`;
 }
 
 interface OtherLoss {
@@ -169,11 +169,11 @@ interface OtherLoss {
   readonly isSpared: boolean;
 }
 
-function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, course: Course): OtherLoss[] {
+function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, runEvents: RunEvents): OtherLoss[] {
   const timeUs = beganUsOf(event);
   return lost.flatMap(({ node, ...before }) => {
     const hit = nodesOf(event.fault)[nodesOf(fault).indexOf(node)] ?? node;
-    const now = lossOfFile(course.lostAt(timeUs, hit).map(aimAt), before);
+    const now = lossOfFile(runEvents.lostAt(timeUs, hit).map(aimAt), before);
     const [start, file] = [`At ${showTime(timeUs)}, ${hit}`, posix.basename(before.path)];
     if (!('bytes' in before))
       return now
@@ -197,32 +197,32 @@ function describeBytes({ bytes, from }: AimedBytes): string {
   return `${count(bytes, 'byte')}${from === undefined ? '' : ` from offset ${grouped(from)}`}`;
 }
 
-function describeMet({ leader, done = [], underWay = [] }: Met, event: FaultEvent, course: Course): string {
+function describeMet({ leader, done = [], underWay = [] }: Met, event: FaultEvent, runEvents: RunEvents): string {
   const states = [
     ...(leader === undefined ? [] : [`${leader} was the leader`]),
-    ...done.slice(-1).map((atUs) => `${describeOperation(atUs, course)} had succeeded`),
-    ...underWay.slice(-1).map((atUs) => `${describeOperation(atUs, course)} was under way`),
+    ...done.slice(-1).map((atUs) => `${describeOperation(atUs, runEvents)} had succeeded`),
+    ...underWay.slice(-1).map((atUs) => `${describeOperation(atUs, runEvents)} was under way`),
   ];
   return states.length > 0
-    ? `at ${describeEvent(event, course)}, ${enumerated(states)}`
-    : `${describeEvent(event, course)} was injected`;
+    ? `at ${describeEvent(event, runEvents)}, ${enumerated(states)}`
+    : `${describeEvent(event, runEvents)} was injected`;
 }
 
-function describeEvent(event: FaultEvent, course: Course): string {
+function describeEvent(event: FaultEvent, runEvents: RunEvents): string {
   const where = event.at ? ` in \`${shortName(event.at.function)}\`` : '';
-  return `the fault at ${showTime(beganUsOf(event))} (${nameOf(event.fault, course)}${where})`;
+  return `the fault at ${showTime(beganUsOf(event))} (${nameOf(event.fault, runEvents)}${where})`;
 }
 
-function nameOf(fault: Fault, { timeline: { copied } }: Course): string {
+function nameOf(fault: Fault, { timeline: { copied } }: RunEvents): string {
   return `${fault.kind} ${fault.kind === 'power' ? fault.nodes.join(' ') : describeFault(fault, copied)}`;
 }
 
-function describeOperation(atUs: Micros, { operations, startUs }: Course): string {
+function describeOperation(atUs: Micros, { operations, startUs }: RunEvents): string {
   const { f = 'operation', key } = operations.find((each) => each.atUs === atUs)?.invoked ?? {};
   return `the ${f}${key === undefined ? '' : ` of ${key}`} from ${showTime(startUs + atUs)}`;
 }
 
 /** Its `fromUs` in a schedule. */
-function dueUsOf(event: FaultEvent, { startUs }: Course): Micros {
+function dueUsOf(event: FaultEvent, { startUs }: RunEvents): Micros {
   return (event.at?.sinceUs ?? beganUsOf(event)) - startUs;
 }

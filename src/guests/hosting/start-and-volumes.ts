@@ -1,9 +1,9 @@
 import type { Surroundings } from '../../backends/sim/population.js';
 import { CLIENTS } from '../../backends/sim/streams/host.js';
-import { fixedAddresses } from '../../backends/ties/addresses.js';
-import { needsOrder, type TiedMachine } from '../../backends/ties/machines.js';
-import { requireOrder, startInOrder } from '../../backends/ties/start-order.js';
-import { ownedVolumes } from '../../backends/ties/volume-owners.js';
+import { fixedAddresses } from '../../backends/start-and-volumes/addresses.js';
+import { type ClusterMachine, needsOrder } from '../../backends/start-and-volumes/machines.js';
+import { requireOrder, startInOrder } from '../../backends/start-and-volumes/start-order.js';
+import { ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { usFromMs } from '../../core/kernel/units.js';
@@ -20,30 +20,30 @@ import { lastLines } from './start-up.js';
 const SPREAD_US = 5000;
 
 /** The order of first starts and the volumes of a simulated cluster. */
-export class SimTies {
+export class SimStartAndVolumes {
   readonly volumes: Volumes;
   /** Whether {@link start} starts all machines. */
   readonly isOrdered: boolean;
   /** Undefined if no machine has a fixed one. */
   readonly addresses: ReadonlyMap<MachineId, string> | undefined;
 
-  /** @throws AssayError if the ties contradict each other, or cannot be simulated */
+  /** @throws AssayError if the start order or the volumes are contradictory, or cannot be simulated */
   constructor(
-    private readonly tied: readonly TiedMachine[],
+    private readonly cluster: readonly ClusterMachine[],
     private readonly surroundings: Surroundings,
   ) {
-    requireOrder(tied);
-    refuseSandboxes(tied, surroundings);
-    this.volumes = new Volumes(tied, surroundings);
-    this.isOrdered = tied.some(needsOrder);
-    this.addresses = fixedAddresses(tied, [CLIENTS]);
+    requireOrder(cluster);
+    refuseSandboxes(cluster, surroundings);
+    this.volumes = new Volumes(cluster, surroundings);
+    this.isOrdered = cluster.some(needsOrder);
+    this.addresses = fixedAddresses(cluster, [CLIENTS]);
   }
 
   /** @throws AssayError `not-ready` if a machine waits in vain */
   async start(machines: ReadonlyMap<MachineId, GuestNode>, programs: Programs): Promise<void> {
     const { clock, options } = this.surroundings;
     const machineOf = (id: MachineId) => machines.get(id) as GuestNode;
-    await startInOrder(this.tied, {
+    await startInOrder(this.cluster, {
       clock,
       programs,
       limitUs: Math.max(START_US, usFromMs(options.startTimeoutMs ?? 0)),
@@ -65,11 +65,11 @@ export class SimTies {
 }
 
 /** A node in a sandbox has only its own disk, and no mounts. */
-function refuseSandboxes(tied: readonly TiedMachine[], { options }: Surroundings): void {
+function refuseSandboxes(cluster: readonly ClusterMachine[], { options }: Surroundings): void {
   const { guest } = nodeTraitsOf(options.system);
   const program = guest && programOfServer(guest, options.systemOptions);
   if (!program || isForLinux(program)) return;
-  for (const { name, owner, mounts } of ownedVolumes(tied)) {
+  for (const { name, owner, mounts } of ownedVolumes(cluster)) {
     const mount = mounts.find((each) => each.machine.isNode && (each !== owner || each.isReadOnly));
     if (!mount) continue;
     throw new AssayError(

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import type { TiedMachine } from './machines.js';
+import type { ClusterMachine } from './machines.js';
 
 /** One machine's use of a volume. */
 export interface Mount {
-  readonly machine: TiedMachine;
+  readonly machine: ClusterMachine;
   /** Absolute, and without a slash at its end. */
   readonly path: string;
   readonly isReadOnly: boolean;
@@ -26,7 +26,7 @@ export interface OwnedVolume {
  *
  * @throws AssayError `unsupported` for a volume with the data of several nodes; `plugin` for two volumes at one path
  */
-export function ownedVolumes(machines: readonly TiedMachine[]): OwnedVolume[] {
+export function ownedVolumes(machines: readonly ClusterMachine[]): OwnedVolume[] {
   const mountsByName = new Map<string, Mount[]>();
   for (const machine of machines) {
     const paths = new Set<string>();

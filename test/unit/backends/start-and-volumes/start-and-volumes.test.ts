@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
-import { fixedAddresses } from '../../../../src/backends/ties/addresses.js';
-import { tiedMachines } from '../../../../src/backends/ties/machines.js';
-import { requireOrder, startInOrder } from '../../../../src/backends/ties/start-order.js';
-import { ownedVolumes } from '../../../../src/backends/ties/volume-owners.js';
-import type { Ties } from '../../../../src/core/contracts/companions.js';
+import { fixedAddresses } from '../../../../src/backends/start-and-volumes/addresses.js';
+import { clusterMachines } from '../../../../src/backends/start-and-volumes/machines.js';
+import { requireOrder, startInOrder } from '../../../../src/backends/start-and-volumes/start-order.js';
+import { ownedVolumes } from '../../../../src/backends/start-and-volumes/volume-owners.js';
+import type { StartAndVolumes } from '../../../../src/core/contracts/companions.js';
 import type { OwnOfNode } from '../../../../src/core/contracts/system.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
 
@@ -15,7 +15,7 @@ type Machines = Readonly<Record<string, OwnOfNode>>;
 function machinesOf(all: Machines) {
   const nodes = Object.keys(all).filter((id) => /^n\d$/.test(id));
   const companions = Object.fromEntries(Object.entries(all).filter(([id]) => !nodes.includes(id)));
-  return tiedMachines({ perNode: all }, nodes, companions, 3);
+  return clusterMachines({ perNode: all }, nodes, companions, 3);
 }
 
 /** The whole second at which each machine starts. A job ends, and a machine is healthy, this many seconds after its start. */
@@ -156,8 +156,8 @@ it.each([
   [{ volumes: [{ name: 'data' }] }, 'has no `node.perNode.n1.volumes.0.path`'],
   [{ volumes: [{ name: 'data', path: 'data' }] }, "has 'data' as `node.perNode.n1.volumes.0.path`"],
   [{ volumes: [{ name: 'data', path: '/data', readOnly: true }] }, 'unknown field'],
-])('an adapter with wrong ties is refused (%#)', (ties, message) => {
-  const node = { image: 'redis:7', perNode: { n1: ties as Ties } };
+])('an adapter with a wrong start order or volume is refused (%#)', (startAndVolumes, message) => {
+  const node = { image: 'redis:7', perNode: { n1: startAndVolumes as StartAndVolumes } };
   expect(() => defineSystem({ name: 'mine', node, testCommands: true })).toThrow(message);
 });
 

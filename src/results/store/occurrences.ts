@@ -12,7 +12,7 @@ export const triggerCountsSchema = z.object({
 });
 
 /** All runs of a hunt that had a failure, also those that count for another. */
-export const sightingSchema = failureSchema.extend({
+export const failureOccurrenceSchema = failureSchema.extend({
   headline: z.string(),
   runs: natural,
   /** The names of the failures that each of these runs had too, and of those that came earlier in each. */
@@ -26,4 +26,4 @@ export const sightingSchema = failureSchema.extend({
 });
 
 export type TriggerCounts = z.infer<typeof triggerCountsSchema>;
-export type Sighting = z.infer<typeof sightingSchema>;
+export type FailureOccurrence = z.infer<typeof failureOccurrenceSchema>;

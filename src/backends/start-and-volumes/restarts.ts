@@ -1,4 +1,4 @@
-import type { Ties } from '../../core/contracts/companions.js';
+import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import { ENDED_AS_JOB, type Excuse } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Situation } from '../crashes/rule.js';
@@ -25,7 +25,7 @@ interface Ports extends PatienceTime {
   readonly startTimeoutMs?: number | undefined;
 }
 
-/** Decides what follows when a machine's command ends by itself: see `restart` and `mayBeJob` of {@link Ties}. */
+/** Decides what follows when a machine's command ends by itself: see `restart` and `mayBeJob` of {@link StartAndVolumes}. */
 export class Restarts {
   /** The code with which a node has ended as a job. From then on, it idles. */
   exitCodeOfJob: number | undefined;
@@ -38,7 +38,7 @@ export class Restarts {
 
   constructor(
     private readonly id: string,
-    private readonly ties: Pick<Ties, 'restart' | 'mayBeJob'>,
+    private readonly startAndVolumes: Pick<StartAndVolumes, 'restart' | 'mayBeJob'>,
     private readonly ports: Ports,
   ) {}
 
@@ -49,7 +49,7 @@ export class Restarts {
 
   /** Whether it is judged as a companion is. */
   get mayBeJob(): boolean {
-    return this.ties.mayBeJob === true && !this.hasListened;
+    return this.startAndVolumes.mayBeJob === true && !this.hasListened;
   }
 
   private get isYoung(): boolean {
@@ -77,7 +77,7 @@ export class Restarts {
 
   /** What the rule for crashes must know about an end with this code. */
   situationOf(exitCode: number | undefined): Pick<Situation, 'mayRestart' | 'isCompanion'> {
-    const { restart } = this.ties;
+    const { restart } = this.startAndVolumes;
     const isAsked = exitCode === 0 ? restart === 'always' && !this.isDone(0) : Boolean(restart);
     const isStarting = !this.isUp || this.ports.isSettingUp();
     const mayRestart = isAsked && !this.tries?.patience.isOver() && (isStarting || (this.isYoung && 'for-peer'));
@@ -86,7 +86,7 @@ export class Restarts {
 
   /** Whether a node's command has done its job, so that there is nothing to judge. */
   isDone(exitCode: number | undefined): boolean {
-    return exitCode === 0 && Boolean(this.ties.mayBeJob) && !this.hasListened;
+    return exitCode === 0 && Boolean(this.startAndVolumes.mayBeJob) && !this.hasListened;
   }
 
   /** The pause after which the machine starts again, with its command or to idle. Undefined: it stays down. */

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path';
-import { isWithin } from '../../backends/ties/volume-owners.js';
-import type { Ties, Volume } from '../../core/contracts/companions.js';
+import { isWithin } from '../../backends/start-and-volumes/volume-owners.js';
+import type { StartAndVolumes, Volume } from '../../core/contracts/companions.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { dataFolderOf, isNamedForData } from './data-folder.js';
@@ -11,18 +11,18 @@ import type { Project } from './project.js';
 import type { Service } from './service.js';
 
 /** A container with its part. */
-export interface Cast extends Member, Pick<Ties, 'mayBeJob'> {
+export interface Cast extends Member, Pick<StartAndVolumes, 'mayBeJob'> {
   readonly part: Part;
 }
 
 /** A container as a node or a companion. */
 export interface Machine extends Cast {
   readonly id: MachineId;
-  readonly ties: Ties;
+  readonly startAndVolumes: StartAndVolumes;
 }
 
-type Named = Omit<Machine, 'ties'>;
-type Condition = NonNullable<Ties['dependsOn']>[string];
+type Named = Omit<Machine, 'startAndVolumes'>;
+type Condition = NonNullable<StartAndVolumes['dependsOn']>[string];
 
 const CONDITIONS: Readonly<Record<string, Condition>> = {
   service_healthy: 'healthy',
@@ -33,7 +33,7 @@ const CONDITIONS: Readonly<Record<string, Condition>> = {
 const RESERVED = ['clients', 'localhost'];
 
 /** Gives each container its id, and says in those ids what it waits for and shares. */
-export function tie(
+export function toMachines(
   nodes: readonly Cast[],
   others: readonly Cast[],
   project: Project,
@@ -47,7 +47,7 @@ export function tie(
   const all = [...members, ...companions];
   const volumeNames = new Map<string, string>();
   const awaited = new Map(all.map((machine) => [machine, awaitedBy(machine, all, project)]));
-  const tied = (machine: Named): Machine => {
+  const toMachine = (machine: Named): Machine => {
     const isNode = members.includes(machine);
     const dependsOn = awaited.get(machine) ?? {};
     const isChecked = [...awaited.values()].some((each) => each[machine.id] === 'healthy');
@@ -66,7 +66,7 @@ export function tie(
       service.depends_on?.[other.service]?.required === false ? other.id : [],
     );
     const [healthCheck, healthTimeoutMs] = [healthCheckOf(machine, project), service.healthcheck?.timeout];
-    const ties = {
+    const startAndVolumes = {
       ...(Object.keys(dependsOn).length > 0 && { dependsOn }),
       ...(isChecked && healthCheck && { healthCheck, ...(healthTimeoutMs && { healthTimeoutMs }) }),
       ...(volumes.length > 0 && { volumes }),
@@ -81,12 +81,12 @@ export function tie(
     );
     return {
       ...machine,
-      ties,
+      startAndVolumes,
       lacks: [...machine.lacks, ...(isOwnData && sharers.length > 0 ? [unshared] : [])],
       leftOut: [
         ...machine.leftOut,
         ...unchecked.map(({ service }) => `waiting until ${service} is healthy: its health check is turned off`),
-        ...(ties.restart
+        ...(startAndVolumes.restart
           ? [
               `restart after a successful start: ${isNode ? 'a server that exits later counts as crashed' : 'a command that exits later is not restarted'}`,
             ]
@@ -94,15 +94,15 @@ export function tie(
       ],
     };
   };
-  return { members: members.map(tied), companions: companions.map(tied) };
+  return { members: members.map(toMachine), companions: companions.map(toMachine) };
 }
 
-function healthCheckOf({ service, healthCheck }: Member, { services }: Project): Ties['healthCheck'] {
+function healthCheckOf({ service, healthCheck }: Member, { services }: Project): StartAndVolumes['healthCheck'] {
   const { disable, test } = services.get(service)?.healthcheck ?? {};
   return healthCheck ?? (disable || test?.words.length ? undefined : 'image');
 }
 
-function startOf({ restart, deploy, post_start = [] }: Service): Pick<Ties, 'restart' | 'postStart'> {
+function startOf({ restart, deploy, post_start = [] }: Service): Pick<StartAndVolumes, 'restart' | 'postStart'> {
   const policy = deploy?.restart_policy ? (deploy.restart_policy.condition ?? 'any') : (restart ?? '');
   const postStart = post_start.map(({ command: { words }, user, working_dir, environment = {} }) => ({
     command: working_dir ? ['/bin/sh', '-c', 'cd "$0" && exec "$@"', working_dir, ...words] : words,

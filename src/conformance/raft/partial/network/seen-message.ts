@@ -26,14 +26,14 @@ export interface NetworkContext extends PartialContext {
 }
 
 /** One message as the network saw it: sent by `node` to `peer`, or delivered to `node` from `peer`. */
-export interface Sighting {
+export interface SeenMessage {
   readonly context: NetworkContext;
   readonly node: WatchedNode;
   readonly peer: NodeId;
   readonly event: PartialTraceEvent;
 }
 
-export function report({ context, node, event }: Sighting, finding: Finding): void {
+export function report({ context, node, event }: SeenMessage, finding: Finding): void {
   context.findings.add(node.partial, event, { evidence: [], ...finding });
 }
 
@@ -53,23 +53,23 @@ export function describeHolding({ id }: WatchedNode, { term, entry, line, by }: 
  * @param did what the node did, for the report: "voted for n1"
  * @param term the term of the response
  */
-export function isCurrent(sighting: Sighting, receipt: Receipt | undefined, term: number, did: string): boolean {
+export function isCurrent(seen: SeenMessage, receipt: Receipt | undefined, term: number, did: string): boolean {
   if (receipt === undefined) return true;
   const { message, shown, line } = receipt;
   const rule = message.type === 'RequestVote' ? PARTIAL_RULES.handleRequestVote : PARTIAL_RULES.accept;
-  sighting.context.findings.checked(PARTIAL_RULES.termMonotonic);
+  seen.context.findings.checked(PARTIAL_RULES.termMonotonic);
   if (term > message.term) {
-    report(sighting, {
+    report(seen, {
       rule,
       evidence: [`The request had term ${message.term} (line ${line}).`],
       allowed: 'to reject a request from an earlier term',
       did: `was in term ${term}, and ${did} in response to a request from term ${message.term}`,
     });
   } else if (shown.term > term) {
-    report(sighting, {
+    report(seen, {
       rule: PARTIAL_RULES.termMonotonic,
       evidence: [
-        `${sighting.node.id} sent a message of term ${shown.term} (line ${shown.line}).`,
+        `${seen.node.id} sent a message of term ${shown.term} (line ${shown.line}).`,
         `After that, it got a request of term ${message.term} (line ${line}).`,
       ],
       allowed: `to stay in term ${shown.term} or later, and to reject the request`,

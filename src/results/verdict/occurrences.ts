@@ -1,6 +1,6 @@
 import { hasOwnPlaces } from '../../checkers/crashes.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
-import type { Sighting } from '../store/sightings.js';
+import type { FailureOccurrence } from '../store/occurrences.js';
 import { type Failure, nameOf, sameFailure } from './failure.js';
 import { cameWith, sumOfCounts, triggerOf, USUALLY } from './triggers.js';
 
@@ -8,9 +8,9 @@ import { cameWith, sumOfCounts, triggerOf, USUALLY } from './triggers.js';
 
 type Search = Pick<CampaignRecord, 'failures' | 'sightings'>;
 
-/** Joins the sightings of the same failure. */
-export function sumOfSightings(all: readonly Sighting[]): Sighting[] {
-  const sums: Sighting[] = [];
+/** Joins the occurrences of the same failure. */
+export function sumOfOccurrences(all: readonly FailureOccurrence[]): FailureOccurrence[] {
+  const sums: FailureOccurrence[] = [];
   for (const seen of all) {
     const place = sums.findIndex((each) => sameFailure(each, seen) && sameFailure(seen, each));
     const sum = sums[place];
@@ -30,7 +30,7 @@ export function sumOfSightings(all: readonly Sighting[]): Sighting[] {
 }
 
 /** The files whose rename a power failure had undone before both failures, in all their runs. */
-export function sharedStaleFiles(one: Sighting | undefined, other: Sighting | undefined): string[] {
+export function sharedStaleFiles(one: FailureOccurrence | undefined, other: FailureOccurrence | undefined): string[] {
   return one?.staleFiles?.filter((file) => other?.staleFiles?.includes(file)) ?? [];
 }
 
@@ -41,9 +41,9 @@ export function sharedStaleFiles(one: Sighting | undefined, other: Sighting | un
  *
  * @param all the candidates, the first found first
  */
-export function causeAmong(seen: Sighting, all: readonly Sighting[]): Sighting | undefined {
+export function causeAmong(seen: FailureOccurrence, all: readonly FailureOccurrence[]): FailureOccurrence | undefined {
   if (hasOwnPlaces(seen.checker)) return undefined;
-  const closenessOf = (other: Sighting): number => {
+  const closenessOf = (other: FailureOccurrence): number => {
     if (sharedStaleFiles(seen, other).length > 0) return seen.times + 2;
     if (!seen.beside.includes(nameOf(other))) return 0;
     if (seen.atOnce.includes(nameOf(other))) return seen.times + 1;
@@ -59,17 +59,17 @@ export function causeAmong(seen: Sighting, all: readonly Sighting[]): Sighting |
 }
 
 /** Whether a failure has a trigger that the earlier ones lacked. That is a sign of another bug. */
-export function isApart(seen: Sighting, earlier: readonly Sighting[]): boolean {
+export function isApart(seen: FailureOccurrence, earlier: readonly FailureOccurrence[]): boolean {
   const trigger = triggerOf(seen);
   return trigger !== undefined && earlier.length > 0 && !earlier.some((other) => cameWith(other, trigger));
 }
 
 /** Undefined unless it covers all runs of the failure. Explorations and older versions record none. */
-export function sightingOf(
+export function occurrenceOfFailure(
   failure: Failure & { readonly runs: number },
-  { sightings = [] }: Search,
-): Sighting | undefined {
-  return sightings.find(
+  { sightings: occurrences = [] }: Search,
+): FailureOccurrence | undefined {
+  return occurrences.find(
     (each) => sameFailure(each, failure) && sameFailure(failure, each) && each.runs >= failure.runs,
   );
 }
@@ -83,7 +83,7 @@ export interface CountedFailure {
 /** Groups the failures of a search by their causes. Each is in one group. */
 export function byCause(search: Search): CountedFailure[] {
   const { failures = [] } = search;
-  const seen = failures.map((failure) => sightingOf(failure, search));
+  const seen = failures.map((failure) => occurrenceOfFailure(failure, search));
   const all = seen.filter((each) => each !== undefined);
   const causes = seen.map((each) => each && causeAmong(each, all));
   return failures.flatMap((failure, place) => {

@@ -1,0 +1,67 @@
+import { episodesIn } from '../../../results/store/run-record.js';
+import type { StandardScenariosState } from '../../../results/store/strategy-states.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { ALL_STANDARD_SCENARIOS, type StandardScenario } from '../../drawing/standard-scenarios.js';
+import type { RunSummary } from '../../run-summary.js';
+
+/** The standard scenario of a run, or that of each episode. */
+type Names = readonly (string | undefined)[];
+
+/** Keeps in a hunt's state which standard scenarios are still to be played. */
+export class PlayedScenarios {
+  /** By the number of a run in progress. */
+  private readonly playing = new Map<number, Names>();
+  private readonly postponed: string[] = [];
+  private surveyed: Promise<StandardScenario[]> | undefined;
+
+  /** @param state undefined for a hunt without standard scenarios */
+  constructor(
+    private readonly state: StandardScenariosState | undefined,
+    private readonly drawer: RunDrawer,
+  ) {}
+
+  /** The standard scenarios that the cluster can have. */
+  possible(): Promise<StandardScenario[]> {
+    this.surveyed ??= this.survey();
+    return this.surveyed;
+  }
+
+  /** The standard scenarios of the episodes that runs have left out since the last call, as after a violation. */
+  takePostponed(): string[] {
+    return this.postponed.splice(0);
+  }
+
+  expect(number: number, names: Names): void {
+    this.playing.set(number, names);
+  }
+
+  /** @param wallMs the real time that the hunt has taken so far */
+  learn(number: number, { options, stoppedBy, counts }: RunSummary, wallMs: number): void {
+    const scenarios = this.playing.get(number) ?? [];
+    this.playing.delete(number);
+    if (!this.state || stoppedBy) return;
+    const begun = scenarios.slice(0, episodesIn(options) || 1);
+    // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
+    const played = ALL_STANDARD_SCENARIOS.filter(
+      ({ name, kinds }) => begun.includes(name) && kinds.some((kind) => counts.faults[kind]?.confirmed),
+    );
+    const unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
+    this.state.unplayed = unplayed;
+    for (const name of unplayed) if (scenarios.includes(name) && !begun.includes(name)) this.postponed.push(name);
+    if (played.length > 0 && unplayed.every((name) => this.state?.impossible.includes(name)))
+      this.state.completed ??= { run: number, wallMs };
+  }
+
+  /** Finds the standard scenarios that the cluster can have, and notes the others. */
+  private async survey(): Promise<StandardScenario[]> {
+    const { state, drawer } = this;
+    if (!state) return [];
+    const possible = await drawer.possibleScenarios();
+    // Other hunts draw such faults often enough, and should not seem to lack them.
+    const ofEpisodes = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes('episodes')).map(({ name }) => name);
+    if (!drawer.target.givenOptions.episodes)
+      state.unplayed = state.unplayed.filter((name) => !ofEpisodes.includes(name));
+    state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
+    return possible;
+  }
+}
