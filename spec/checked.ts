@@ -55,12 +55,12 @@ function demandPlurals(given: object, owner: string, singulars: readonly string[
 }
 
 function demandRules(kind: string, rules: readonly Pick<Rule, 'name' | 'statement'>[], method: string): void {
-  rules.forEach((rule, place) => {
+  rules.forEach((rule, index) => {
     const { name, statement } = rule ?? {};
     demand(typeof name === 'string' && name !== '', `each ${kind} needs a name`);
     demand(typeof statement === 'string', `${name} needs a statement: one sentence that describes it`);
     demand(typeof (rule as Values)[method] === 'function', `${name} needs a function ${method}`);
-    demand(rules.findIndex((other) => other.name === name) === place, `more than one ${kind} is called ${name}`);
+    demand(rules.findIndex((other) => other.name === name) === index, `more than one ${kind} is called ${name}`);
   });
 }
 

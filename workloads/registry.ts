@@ -104,9 +104,9 @@ export default defineWorkload({
         if (f !== 'renew' || outcome.type !== 'ok') return;
         const hasEnded = z.object({ ttlMs: z.number() }).parse(outcome.value).ttlMs <= 0;
         const { instance } = instanceSchema.parse(value);
-        const place = hasEnded ? alive.findIndex((each) => each.instance === instance) : -1;
-        if (place < 0) return;
-        alive.splice(place, 1);
+        const index = hasEnded ? alive.findIndex((each) => each.instance === instance) : -1;
+        if (index < 0) return;
+        alive.splice(index, 1);
         use(service, -1);
       },
       // Wait until all leases have expired before the final discoveries, which must then find no instance.

@@ -38,8 +38,8 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
     const known = defect === 'no-merge' ? beyond : union(beyond, gathered);
     const byIndex = new Map(known.map((entry) => [entry.index, entry]));
     const length = Math.max(0, (known.at(-1)?.index ?? 0) - log.length) + 1;
-    return Array.from({ length: Math.min(length, atMost) }, (_, place) => {
-      const index = log.length + 1 + place;
+    return Array.from({ length: Math.min(length, atMost) }, (_, position) => {
+      const index = log.length + 1 + position;
       return byIndex.get(index) ?? { index, term, digest: 0, touches: [], conflicts: [] };
     });
   }
@@ -50,8 +50,8 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
    */
   function mergeError(node: Node, { entries }: { readonly entries: readonly Entry[] }): string | undefined {
     const due = merged(node, entries.length + 1);
-    const place = [...entries, undefined].findIndex((entry, at) => !sameEntry(entry, due[at]));
-    return place < 0 ? undefined : `${entryName(due[place])} at index ${node.log.length + 1 + place}`;
+    const position = [...entries, undefined].findIndex((entry, at) => !sameEntry(entry, due[at]));
+    return position < 0 ? undefined : `${entryName(due[position])} at index ${node.log.length + 1 + position}`;
   }
 
   const mergeLogs: Acts<{ readonly voters: readonly number[]; readonly entries: readonly Entry[] }> = {

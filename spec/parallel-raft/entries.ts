@@ -53,12 +53,12 @@ export function entriesAfter({ log, beyond }: Entries, index: number): Entry[] {
 /** All entries that either list has, in ascending order. The first list wins where both have one. */
 export function union(first: readonly Entry[], second: readonly Entry[]): Entry[] {
   const all = [...first, ...second].sort((left, right) => left.index - right.index);
-  return all.filter(({ index }, place) => place === 0 || all[place - 1]?.index !== index);
+  return all.filter(({ index }, position) => position === 0 || all[position - 1]?.index !== index);
 }
 
 /** Adds the entries, except at indexes that the log has already filled. */
 export function withEntries({ log, beyond }: Entries, entries: readonly Entry[]): Entries {
-  const isNext = ({ index }: Entry, place: number): boolean => index === log.length + 1 + place;
+  const isNext = ({ index }: Entry, position: number): boolean => index === log.length + 1 + position;
   if (beyond.length === 0 && entries.every(isNext)) return { log: appended(log, entries), beyond };
   const later = union(beyond, entries).filter(({ index }) => index > log.length);
   const next = later.filter(isNext);

@@ -29,10 +29,10 @@ export const INVARIANTS: readonly Invariant<Node, Shared>[] = [
     section: '§4.3',
     statement: 'A majority has adopted the merged log of a leader, or a later merged log.',
     violation({ nodes }) {
-      for (const [place, { state, currentTerm }] of nodes.entries()) {
+      for (const [position, { state, currentTerm }] of nodes.entries()) {
         const adopters = nodes.filter(({ mergeTerm }) => mergeTerm >= currentTerm).length;
         if (state !== 'Leader' || isMajority(adopters, nodes.length)) continue;
-        return `${nodeName(place)} leads term ${currentTerm}, but its merged log is on only ${adopters} of ${nodes.length} nodes`;
+        return `${nodeName(position)} leads term ${currentTerm}, but its merged log is on only ${adopters} of ${nodes.length} nodes`;
       }
       return undefined;
     },
@@ -88,7 +88,7 @@ export const STEP_INVARIANTS: readonly StepInvariant<Node, Message>[] = [
       const { to, beyond } = after.executed;
       const entry = entryOf(
         after,
-        to > executed.to ? executed.to + 1 : (beyond.find((at, place) => at !== executed.beyond[place]) ?? 0),
+        to > executed.to ? executed.to + 1 : (beyond.find((at, position) => at !== executed.beyond[position]) ?? 0),
       );
       const early = executed.beyond.find((index) => {
         const other = entry && index > entry.index && entryOf(after, index);

@@ -13,8 +13,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
   function unlisted({ log }: Node, entry: Entry): number[] {
     const { conflicts } = entry;
     const found: number[] = [];
-    for (let index = Math.max(1, entry.index - window), place = 0; index < entry.index; index++) {
-      if (conflicts[place] === index) place++;
+    for (let index = Math.max(1, entry.index - window), position = 0; index < entry.index; index++) {
+      if (conflicts[position] === index) position++;
       else if (areInConflict(entry, entryAt(log, index)) && !conflicts.includes(index)) found.push(index);
     }
     return found;
@@ -101,7 +101,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
         holds: ({ log, snapshotIndex }, news) =>
           news.type !== 'SendLog' ||
           (news.first + news.entries.length === log.length + 1 &&
-            news.entries.every(({ index }, place) => index === news.first + place) &&
+            news.entries.every(({ index }, position) => index === news.first + position) &&
             (news.snapshot === null || (news.snapshot.length === snapshotIndex && news.first === snapshotIndex + 1))),
         allows: ({ log }) => `to send its log up to index ${log.length}`,
       },

@@ -30,10 +30,10 @@ export function certificateProblem(setting: Setting, viewChange: SignedViewChang
   if (problem !== undefined || signers === undefined || defect === 'unproved-certificates') return problem;
   const isQuorum = (replicas: readonly number[]): boolean =>
     replicas.length >= quorums.quorum &&
-    replicas.every((replica, place) => replica >= 0 && replicas.indexOf(replica) === place);
+    replicas.every((replica, position) => replica >= 0 && replicas.indexOf(replica) === position);
   if (stable > 0 && !isQuorum(signers.checkpoint)) return `the certificate of checkpoint ${stable} is not valid`;
-  const unproved = prepared.find(({ view }, place) => {
-    const replicas = signers.prepared[place] ?? [];
+  const unproved = prepared.find(({ view }, position) => {
+    const replicas = signers.prepared[position] ?? [];
     return !bounds.macs && (replicas[0] !== primaryIn(setting, view) || !isQuorum(replicas));
   });
   if (unproved === undefined) return forged;

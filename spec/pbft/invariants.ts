@@ -56,7 +56,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
   const appliedContiguous = invariant('AppliedContiguous', ({ nodes }) => {
     for (const { self, node } of honestOf(nodes)) {
       const [first, known] = [firstKnown(node.executed), entriesOf(node.executed)];
-      const index = known.findIndex(({ sequence }, place) => sequence !== first + place);
+      const index = known.findIndex(({ sequence }, position) => sequence !== first + position);
       if (index >= 0)
         return `${nodeName(self)} has executed sequence number ${known[index]?.sequence} when ${first + index} was next`;
     }
@@ -65,7 +65,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const exactlyOnce = invariant('ExactlyOnce', ({ nodes }) => {
     for (const { self, node } of honestOf(nodes)) {
-      const twice = node.service.find((digest, place) => node.service.indexOf(digest) < place);
+      const twice = node.service.find((digest, position) => node.service.indexOf(digest) < position);
       if (twice !== undefined) return `${nodeName(self)} has executed ${requestName(twice)} twice`;
     }
     return undefined;

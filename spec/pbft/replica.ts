@@ -143,7 +143,7 @@ interface Numbered {
 }
 
 /** The position of the first item with this sequence number or a higher one. The list is sorted by sequence number. */
-function placeOf(list: readonly Numbered[], sequence: number): number {
+function positionOf(list: readonly Numbered[], sequence: number): number {
   let from = 0;
   let to = list.length;
   while (from < to) {
@@ -160,8 +160,8 @@ export function itemAt<Item extends Numbered>(
   sequence: number,
   fits?: (item: Item) => boolean,
 ): Item | undefined {
-  for (let place = placeOf(list, sequence); list[place]?.sequence === sequence; place++) {
-    if (fits === undefined || fits(list[place] as Item)) return list[place];
+  for (let position = positionOf(list, sequence); list[position]?.sequence === sequence; position++) {
+    if (fits === undefined || fits(list[position] as Item)) return list[position];
   }
   return undefined;
 }
@@ -174,8 +174,8 @@ export function withItem<Item extends Numbered>(
 ): Item[] {
   const former = itemAt(list, item.sequence, replaces);
   const copy = list.slice();
-  if (former) copy[list.indexOf(former, placeOf(list, item.sequence))] = item;
-  else copy.splice(placeOf(list, item.sequence + 1), 0, item);
+  if (former) copy[list.indexOf(former, positionOf(list, item.sequence))] = item;
+  else copy.splice(positionOf(list, item.sequence + 1), 0, item);
   return copy;
 }
 
@@ -211,8 +211,8 @@ export function isSameHistory(one: History | undefined, other: History): boolean
 
 export function withMember(members: readonly number[], member: number): readonly number[] {
   if (members.includes(member)) return members;
-  const place = members.findIndex((other) => other > member);
-  return place < 0 ? [...members, member] : members.toSpliced(place, 0, member);
+  const position = members.findIndex((other) => other > member);
+  return position < 0 ? [...members, member] : members.toSpliced(position, 0, member);
 }
 
 /** The honest replicas of a cluster, with their numbers. */

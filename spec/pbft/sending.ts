@@ -39,7 +39,7 @@ export function isSameViewChange(own: SignedViewChange, told: SignedViewChange, 
     view === own.view &&
     stable >= own.stable &&
     due.length === prepared.length &&
-    due.every((one, place) => isSame(one, prepared[place])) &&
+    due.every((one, position) => isSame(one, prepared[position])) &&
     above(accepted, stable).every((one) => prePrepared.some((other) => isSame(one, other, isRestarted))) &&
     ((isRestarted && own.prePrepared !== undefined) ||
       prePrepared.every((one) => itemAt(accepted, one.sequence, ({ digest }) => digest === one.digest)))

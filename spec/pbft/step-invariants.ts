@@ -58,7 +58,7 @@ export function pbftStepInvariants({ bounds }: Setting): PbftStepInvariant[] {
     if (wrong) return `accepted sequence number ${wrong.sequence}, which is not between ${low} and ${high}`;
     if (prepared === before.prepared) return undefined;
     const lost = before.prepared.find(
-      (each, place) => each.sequence > low && prepared[place] !== each && !itemAt(prepared, each.sequence),
+      (each, position) => each.sequence > low && prepared[position] !== each && !itemAt(prepared, each.sequence),
     );
     return (
       lost &&

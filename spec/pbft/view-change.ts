@@ -136,8 +136,8 @@ export function prePreparesProblem<Digest>(
   const told = [...prePrepares].sort((left, right) => left.sequence - right.sequence);
   if (told.length !== expected.length) return `it has ${told.length} pre-prepares instead of ${expected.length}`;
   for (const [index, { sequence, digest }] of expected.entries()) {
-    const { sequence: place, digest: proposed } = told[index] as Assignment<Digest>;
-    if (place !== sequence) return `it has a pre-prepare for sequence number ${place} instead of ${sequence}`;
+    const { sequence: position, digest: proposed } = told[index] as Assignment<Digest>;
+    if (position !== sequence) return `it has a pre-prepare for sequence number ${position} instead of ${sequence}`;
     if (proposed !== digest)
       return `it proposes ${inWords(proposed)} at sequence number ${sequence} instead of ${inWords(digest)}`;
   }

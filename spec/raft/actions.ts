@@ -71,7 +71,8 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
       {
         name: 'TermsInOrder',
         statement: 'Terms never decrease along the log. They could decrease if truncated entries came back.',
-        holds: (_, { log }) => entriesOf(log).every(({ term }, place, all) => term >= (all[place - 1]?.term ?? 0)),
+        holds: (_, { log }) =>
+          entriesOf(log).every(({ term }, position, all) => term >= (all[position - 1]?.term ?? 0)),
         allows: () => 'to start with a log whose terms never decrease',
       },
     ],

@@ -53,8 +53,8 @@ export function decides(node: Server, has: Has, defect: Defect | undefined, lead
   ];
   return electoratesOf(node)
     .slice(defect === 'joint-needs-new-majority-only' ? -1 : 0)
-    .every(({ length }, place, lists) => {
-      const count = countOf(new Set([...(lists[place] as readonly number[]), ...also]), has);
+    .every(({ length }, position, lists) => {
+      const count = countOf(new Set([...(lists[position] as readonly number[]), ...also]), has);
       return defect === 'half-is-a-quorum' ? count >= Math.floor(length / 2) : 2 * count > length;
     });
 }

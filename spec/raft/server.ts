@@ -148,7 +148,7 @@ export function committedInTerm({ log, commitIndex, currentTerm }: Server): bool
 
 /** The numbers from `first` to `last`. */
 export function range(first: number, last: number): number[] {
-  return Array.from({ length: Math.max(0, last - first + 1) }, (_, place) => first + place);
+  return Array.from({ length: Math.max(0, last - first + 1) }, (_, position) => first + position);
 }
 
 /** All servers except `self`, including those outside the configuration. */

@@ -129,7 +129,7 @@ export function sessions(base: RaftSpecification, { bounds, defect }: Setting): 
         statement: 'No state machine executes a request twice, even if the log contains it twice.',
         violation({ nodes }) {
           for (const [server, { executed = [] }] of nodes.entries()) {
-            const twice = executed.find((value, place) => executed.indexOf(value) < place);
+            const twice = executed.find((value, position) => executed.indexOf(value) < position);
             if (twice !== undefined) return `${nodeName(server)} executed ${valueName(twice)} twice`;
           }
           return undefined;

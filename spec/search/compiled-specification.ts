@@ -55,7 +55,7 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
   private messageSteps: (readonly CompiledStep[] | undefined)[][] = [];
   private rareSteps: (Map<number, readonly CompiledStep[]> | undefined)[] = [];
   /** Approximate size of the cached lists of steps, in array elements. */
-  private cachedPlaces = 0;
+  private cachedSlots = 0;
   /** Results of {@link overheard}: by message, then by shared variables. */
   private readonly overheardBy: (Map<number, number> | undefined)[] = [];
 
@@ -83,7 +83,7 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     if (steps === undefined) {
       steps = this.computeOwnSteps(self, node, shared);
       known.set(key, steps);
-      this.countCached(PLACES_PER_ENTRY);
+      this.countCached(SLOTS_PER_ENTRY);
     }
     return steps;
   }
@@ -116,7 +116,7 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     if (steps === undefined) {
       steps = this.computeMessageSteps(node, message);
       known.set(node, steps);
-      this.countCached(PLACES_PER_ENTRY);
+      this.countCached(SLOTS_PER_ENTRY);
     }
     return steps;
   }
@@ -152,10 +152,10 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
    * Tracks the size of the caches, and clears them when they grow too large. This matters for random walks, which reach
    * most states only once.
    */
-  private countCached(places: number): void {
-    this.cachedPlaces += places;
-    if (this.cachedPlaces < MAX_CACHED_PLACES) return;
-    this.cachedPlaces = 0;
+  private countCached(slots: number): void {
+    this.cachedSlots += slots;
+    if (this.cachedSlots < MAX_CACHED_SLOTS) return;
+    this.cachedSlots = 0;
     this.ownSteps = [];
     this.messageSteps = [];
     this.rareSteps = [];
@@ -200,7 +200,7 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
 
   private numbersOf(messages: readonly Message[]): Pick<CompiledStep, 'sends' | 'copies' | 'once'> {
     const numbers = messages.map((message) => this.messages.number(message));
-    const sends = numbers.filter((number, place) => numbers.indexOf(number) === place);
+    const sends = numbers.filter((number, index) => numbers.indexOf(number) === index);
     return {
       sends,
       copies: sends.map((number) => numbers.filter((other) => other === number).length),
@@ -233,8 +233,8 @@ const MAX_DENSE_NODES = 2 ** 13;
 /**
  * The size of one map entry, and the maximum size of all caches (a few hundred megabytes). Both are in array elements.
  */
-const PLACES_PER_ENTRY = 8;
-const MAX_CACHED_PLACES = 2 ** 25;
+const SLOTS_PER_ENTRY = 8;
+const MAX_CACHED_SLOTS = 2 ** 25;
 /** Maximum number of nodes. {@link CompiledSpecification.stepsOfNode} packs a node's index into its cache key. */
 const MAX_NODES = 2 ** 8;
 
@@ -291,9 +291,9 @@ export class Values<Value> {
   toggle(fingerprints: Int32Array, number: number, key: number, renamings?: readonly (readonly number[])[]): void {
     const at = number * this.width;
     for (let word = 0; word < this.width; word += 2) {
-      const place = renamings ? ((renamings[word >> 1] as readonly number[])[key] as number) : key;
-      (fingerprints[word] as number) ^= mix(this.fingerprints[at + word] as number, place);
-      (fingerprints[word + 1] as number) ^= mix(this.fingerprints[at + word + 1] as number, place);
+      const index = renamings ? ((renamings[word >> 1] as readonly number[])[key] as number) : key;
+      (fingerprints[word] as number) ^= mix(this.fingerprints[at + word] as number, index);
+      (fingerprints[word + 1] as number) ^= mix(this.fingerprints[at + word + 1] as number, index);
     }
   }
 

@@ -63,16 +63,16 @@ export function initialStep<Node, Message extends Addressed, Shared>(
 export function pathStep<Node, Message extends Addressed, Shared>(
   system: TransitionSystem<Node, Message, Shared>,
   from: Int32Array,
-  { node, messagePlace, step }: Choice | Move,
+  { node, messageIndex, step }: Choice | Move,
   after: Int32Array,
 ): PathStep {
   return {
     action: system.compiled.rules[step.rule] as string,
     node,
     ...(step.choice !== undefined && { choice: step.choice }),
-    ...(messagePlace >= 0 && { message: system.messageAt(from, messagePlace) }),
-    sent: step.sends.flatMap((message, place) =>
-      Array(step.copies[place]).fill(system.compiled.messages.value(message)),
+    ...(messageIndex >= 0 && { message: system.messageAt(from, messageIndex) }),
+    sent: step.sends.flatMap((message, index) =>
+      Array(step.copies[index]).fill(system.compiled.messages.value(message)),
     ),
     cluster: system.cluster(after, 0),
     messages: system.messages(after),

@@ -15,17 +15,17 @@ export interface PortableStates {
 export class Places<Value> {
   readonly list: Value[] = [];
   /** Maps a value's number to its index in `list` plus 1, or to 0 if the list does not contain it. */
-  private readonly places: Int32Array;
+  private readonly indexes: Int32Array;
 
   constructor(private readonly values: { readonly count: number; value(number: number): Value }) {
-    this.places = new Int32Array(values.count);
+    this.indexes = new Int32Array(values.count);
   }
 
   /** Returns the index in `list` of the value that has this number. Adds the value if the list does not contain it. */
   of(number: number): number {
-    const place = (this.places[number] as number) - 1;
-    if (place >= 0) return place;
-    this.places[number] = this.list.push(this.values.value(number));
+    const index = (this.indexes[number] as number) - 1;
+    if (index >= 0) return index;
+    this.indexes[number] = this.list.push(this.values.value(number));
     return this.list.length - 1;
   }
 }

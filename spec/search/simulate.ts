@@ -140,10 +140,10 @@ class Walker<Node, Message extends Addressed, Shared> {
     if (options.random() * PARTITION_STEPS < 1) this.partition();
     choices.length = 0;
     const rules: number[] = [];
-    system.eachStep(state, 0, state.length, ({ node, messagePlace, step }) => {
-      if (!this.connected[node] || (messagePlace >= 0 && !this.connected[system.messageAt(state, messagePlace).from]))
+    system.eachStep(state, 0, state.length, ({ node, messageIndex, step }) => {
+      if (!this.connected[node] || (messageIndex >= 0 && !this.connected[system.messageAt(state, messageIndex).from]))
         return;
-      choices.push({ node, messagePlace, step });
+      choices.push({ node, messageIndex, step });
       if (!rules.includes(step.rule)) rules.push(step.rule);
     });
     let left = options.random() * rules.reduce((sum, rule) => sum + (weights[rule] as number), 0);
@@ -170,8 +170,8 @@ class Walker<Node, Message extends Addressed, Shared> {
     this.connected = this.system.specification.initial.nodes.map(() => whole || random() < 2 / 3);
   }
 
-  private keyOf(state: Int32Array, { node, messagePlace, step }: Choice | Move): StepKey {
-    const message = messagePlace < 0 ? -1 : this.system.messageNumber(state, messagePlace);
+  private keyOf(state: Int32Array, { node, messageIndex, step }: Choice | Move): StepKey {
+    const message = messageIndex < 0 ? -1 : this.system.messageNumber(state, messageIndex);
     return { node, step, message };
   }
 
@@ -214,7 +214,7 @@ class Walker<Node, Message extends Addressed, Shared> {
       system.eachStep(state, 0, state.length, (move) => {
         // If several choices have the same label, or none, prefer the one with the same result as the original step.
         if (same(this.keyOf(state, move), key) && (chosen === undefined || sameResult(move.step, key.step)))
-          chosen = { node: move.node, messagePlace: move.messagePlace, step: move.step };
+          chosen = { node: move.node, messageIndex: move.messageIndex, step: move.step };
       });
       if (chosen === undefined) continue;
       const after = system.after(system.moveOf(state, chosen));

@@ -23,16 +23,16 @@ export interface Move {
   end: number;
   node: number;
   /** Position in `states` of the message that the step handles. Negative if there is none. */
-  messagePlace: number;
+  messageIndex: number;
   step: CompiledStep;
   /** Number of the new value of the shared variables. */
   shared: number;
   /** For each message that the step sends, its position in `states`. Negative if it was never sent before. */
-  readonly places: number[];
+  readonly indexes: number[];
 }
 
 /** Identifies a step among those that are enabled in one state. */
-export type Choice = Pick<Move, 'node' | 'messagePlace' | 'step'>;
+export type Choice = Pick<Move, 'node' | 'messageIndex' | 'step'>;
 
 /**
  * A specification as a transition system, with states encoded as arrays of small integers. A state consists of its
@@ -77,10 +77,10 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       start: 0,
       end: 0,
       node: 0,
-      messagePlace: -1,
+      messageIndex: -1,
       step: NO_STEP,
       shared: -1,
-      places: [],
+      indexes: [],
     };
   }
 
@@ -101,7 +101,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
     move.states = states;
     move.start = start;
     move.end = end;
-    move.messagePlace = -1;
+    move.messageIndex = -1;
     const shared = states[start + this.sharedAt] as number;
     const nodesAt = start + this.nodesAt;
     for (let node = 0; node < this.size; node++) {
@@ -121,7 +121,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
         const step = steps[index] as CompiledStep;
         if (step.consumes && (entry & COUNT_MASK) === 0) continue;
         move.node = node;
-        move.messagePlace = at;
+        move.messageIndex = at;
         move.step = step;
         if (this.canSend(move)) visit(move);
       }
@@ -141,22 +141,22 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
 
   /**
    * Whether the step may send its messages: it may not repeat a message that can be sent only once. Also sets {@link
-   * Move.places} and {@link Move.shared}.
+   * Move.indexes} and {@link Move.shared}.
    */
   private canSend(move: Move): boolean {
-    const { states, start, end, step, places } = move;
+    const { states, start, end, step, indexes } = move;
     const { sends } = step;
     let shared = step.shared >= 0 ? step.shared : (states[start + this.sharedAt] as number);
     for (let index = 0; index < sends.length; index++) {
       const message = sends[index] as number;
-      let place = -1;
+      let position = -1;
       for (let at = start + this.messagesAt; at < end; at++) {
         if ((states[at] as number) >> COUNT_BITS !== message) continue;
-        place = at;
+        position = at;
         break;
       }
-      if (place >= 0 && step.once[index]) return false;
-      places[index] = place;
+      if (position >= 0 && step.once[index]) return false;
+      indexes[index] = position;
       for (let left = step.copies[index] as number; left > 0; left--) shared = this.compiled.overheard(shared, message);
     }
     move.shared = shared;
@@ -164,7 +164,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
   }
 
   /** Computes the fingerprints of the state after the step, into {@link fingerprints}. */
-  fingerprintAfter({ states, start, node, messagePlace, step, shared, places }: Move): void {
+  fingerprintAfter({ states, start, node, messageIndex, step, shared, indexes }: Move): void {
     const { compiled, fingerprints } = this;
     const before = states[start + this.nodesAt + node] as number;
     for (let word = 0; word < fingerprints.length; word++) fingerprints[word] = states[start + word] as number;
@@ -178,17 +178,17 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       compiled.shareds.toggle(fingerprints, shared, SHARED_KEY);
     }
     const { sends, copies } = step;
-    let consumed = messagePlace >= 0 && step.consumes ? 1 : 0;
+    let consumed = messageIndex >= 0 && step.consumes ? 1 : 0;
     for (let index = 0; index < sends.length; index++) {
-      const at = places[index] as number;
+      const at = indexes[index] as number;
       // A node may send itself the very message that it is handling. In that case, combine the send and the delivery
       // into one change of the count.
-      const less = at === messagePlace ? consumed : 0;
+      const less = at === messageIndex ? consumed : 0;
       consumed -= less;
       const entry = at < 0 ? ((sends[index] as number) << COUNT_BITS) | ABSENT : (states[at] as number);
       this.recount(entry, (copies[index] as number) - less);
     }
-    if (consumed > 0) this.recount(states[messagePlace] as number, -1);
+    if (consumed > 0) this.recount(states[messageIndex] as number, -1);
   }
 
   /** Updates {@link fingerprints} for a message whose number of undelivered copies changes. */
@@ -201,9 +201,9 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
   }
 
   /** Length of the state after the step. */
-  lengthAfter({ start, end, step, places }: Move): number {
+  lengthAfter({ start, end, step, indexes }: Move): number {
     let length = end - start;
-    for (let index = 0; index < step.sends.length; index++) if ((places[index] as number) < 0) length++;
+    for (let index = 0; index < step.sends.length; index++) if ((indexes[index] as number) < 0) length++;
     return length;
   }
 
@@ -211,7 +211,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
   writeAfter(
     target: Int32Array,
     at: number,
-    { states, start, end, node, messagePlace, step, shared, places }: Move,
+    { states, start, end, node, messageIndex, step, shared, indexes }: Move,
   ): void {
     const { fingerprints } = this;
     for (let from = start + fingerprints.length, to = at + fingerprints.length; from < end; from++, to++) {
@@ -220,12 +220,12 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
     for (let word = 0; word < fingerprints.length; word++) target[at + word] = fingerprints[word] as number;
     target[at + this.nodesAt + node] = step.node;
     target[at + this.sharedAt] = shared;
-    if (messagePlace >= 0 && step.consumes) (target[at + messagePlace - start] as number)--;
+    if (messageIndex >= 0 && step.consumes) (target[at + messageIndex - start] as number)--;
     let last = at + end - start;
     for (let index = 0; index < step.sends.length; index++) {
-      const place = places[index] as number;
-      const to = place < 0 ? last++ : at + place - start;
-      const count = (place < 0 ? 0 : (target[to] as number) & COUNT_MASK) + (step.copies[index] as number);
+      const position = indexes[index] as number;
+      const to = position < 0 ? last++ : at + position - start;
+      const count = (position < 0 ? 0 : (target[to] as number) & COUNT_MASK) + (step.copies[index] as number);
       if (count >= ABSENT) throw new RangeError(`a message is in flight more than ${ABSENT - 1} times`);
       target[to] = ((step.sends[index] as number) << COUNT_BITS) | count;
     }
@@ -302,12 +302,12 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
   }
 
   /** Number of the message at a position of a state. */
-  messageNumber(state: Int32Array, place: number): number {
-    return (state[place] as number) >> COUNT_BITS;
+  messageNumber(state: Int32Array, position: number): number {
+    return (state[position] as number) >> COUNT_BITS;
   }
 
-  messageAt(state: Int32Array, place: number): Message {
-    return this.compiled.messages.value(this.messageNumber(state, place));
+  messageAt(state: Int32Array, position: number): Message {
+    return this.compiled.messages.value(this.messageNumber(state, position));
   }
 
   /**
@@ -338,7 +338,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       shareds: shareds.map((value) => compiled.shareds.number(value as Shared)),
       messages: messages.map((value) => compiled.messages.number(value as Message)),
     };
-    const of = (list: readonly number[]) => ({ of: (place: number) => list[place] as number });
+    const of = (list: readonly number[]) => ({ of: (position: number) => list[position] as number });
     let at = 0;
     for (const length of lengths) {
       const to = into.push(length);
@@ -353,9 +353,9 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       states[node] = nodes.of(states[node] as number);
     }
     states[at + this.sharedAt] = shareds.of(states[at + this.sharedAt] as number);
-    for (let place = at + this.messagesAt; place < end; place++) {
-      const entry = states[place] as number;
-      states[place] = (messages.of(entry >> COUNT_BITS) << COUNT_BITS) | (entry & COUNT_MASK);
+    for (let position = at + this.messagesAt; position < end; position++) {
+      const entry = states[position] as number;
+      states[position] = (messages.of(entry >> COUNT_BITS) << COUNT_BITS) | (entry & COUNT_MASK);
     }
   }
 

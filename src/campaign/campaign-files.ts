@@ -137,8 +137,8 @@ export async function finishCampaign(
 /** Sorts the runs by the plan, so that the record depends neither on their order of execution nor on their shards. */
 function inPlannedOrder(record: CampaignRecord): CampaignRecord {
   const order = new Map(record.plan?.runs.map(({ title }, index) => [title, index]));
-  const placeOf = ({ title }: { title: string }): number => order.get(title) ?? order.size;
+  const indexOf = ({ title }: { title: string }): number => order.get(title) ?? order.size;
   const sorted = <Run extends { title: string }>(runs: Run[]) =>
-    runs.toSorted((left, right) => placeOf(left) - placeOf(right));
+    runs.toSorted((left, right) => indexOf(left) - indexOf(right));
   return { ...record, runs: sorted(record.runs), ...(record.varied && { varied: sorted(record.varied) }) };
 }

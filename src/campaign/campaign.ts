@@ -396,8 +396,8 @@ class Loop {
     const { begun, ledger, record, environment } = this;
     const isDue = (each: Begun) =>
       each.isOver && (each.isUnordered || this.strategy.isUnordered || each === begun.find((one) => !one.isUnordered));
-    for (let place = begun.findIndex(isDue); place >= 0; place = begun.findIndex(isDue)) {
-      const [{ turn, runs, replaced }] = begun.splice(place, 1) as [Begun];
+    for (let index = begun.findIndex(isDue); index >= 0; index = begun.findIndex(isDue)) {
+      const [{ turn, runs, replaced }] = begun.splice(index, 1) as [Begun];
       try {
         for (const run of runs) {
           if (run.stoppedBy === 'budget') turn.leaveOut?.();

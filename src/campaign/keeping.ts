@@ -93,20 +93,20 @@ export function failureOccurrencesIn(
   const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
   const names = all.map(({ failure }) => nameOf(failure));
   const occurrences = all.map(({ failure }) => anomaliesOf(failure, news.checks));
-  return all.map(({ failure, headline, after: known }, place) => {
-    const own = occurrences[place] ?? [];
+  return all.map(({ failure, headline, after: known }, index) => {
+    const own = occurrences[index] ?? [];
     const [{ fromUs = Number.NaN, nodes: [node] = [], circumstances: { staleFiles } = {} } = {}] = inTime(
       own,
       (each) => each,
     );
-    const earlier = names.slice(0, place);
+    const earlier = names.slice(0, index);
     const atOnce = earlier.filter((_, other) =>
       occurrences[other]?.some(
         (each) =>
           node !== undefined && each.nodes?.[0] === node && Math.abs(fromUs - (each.fromUs ?? Number.NaN)) <= WAKE_US,
       ),
     );
-    const others = { beside: names.toSpliced(place, 1), behind: [...new Set([known ?? [], earlier].flat())], atOnce };
+    const others = { beside: names.toSpliced(index, 1), behind: [...new Set([known ?? [], earlier].flat())], atOnce };
     return { ...failure, headline, runs: 1, ...others, ...(staleFiles && { staleFiles }), ...countTriggers(own) };
   });
 }

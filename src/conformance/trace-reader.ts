@@ -22,10 +22,10 @@ export class TraceReader {
   type = '';
   timeUs: Micros = 0;
   private latest: TraceEvent | undefined;
-  private readonly places: ReadonlyMap<unknown, number>;
+  private readonly nodeIndexes: ReadonlyMap<unknown, number>;
 
   constructor(nodes: readonly NodeId[]) {
-    this.places = new Map(nodes.map((id, place) => [id, place]));
+    this.nodeIndexes = new Map(nodes.map((id, index) => [id, index]));
   }
 
   /**
@@ -37,7 +37,7 @@ export class TraceReader {
     if (event.kind !== 'trace') return undefined;
     this.latest = event;
     this.timeUs = event.timeUs;
-    this.node = this.placeOf(event.node);
+    this.node = this.nodeIndexOf(event.node);
     const { name } = event;
     this.name = name;
     if (name === 'Send') this.readEnvelope(event.to, event.message);
@@ -45,12 +45,12 @@ export class TraceReader {
     return event;
   }
 
-  placeOf(id: unknown): number {
-    return this.places.get(id) ?? NONE;
+  nodeIndexOf(id: unknown): number {
+    return this.nodeIndexes.get(id) ?? NONE;
   }
 
   private readEnvelope(peer: NodeId, message: unknown): void {
-    this.peer = this.placeOf(peer);
+    this.peer = this.nodeIndexOf(peer);
     this.content = message;
     this.readMessage?.(message, peer);
   }

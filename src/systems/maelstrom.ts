@@ -23,9 +23,9 @@ export default defineSystem({
       return { connect: (wires) => new MaelstromExchange(wires, options as Options, judges(wires)) };
     },
   },
-  client({ id, place = Number(id.slice(1)), nodes, requests, timeoutMs }) {
+  client({ id, place: index = Number(id.slice(1)), nodes, requests, timeoutMs }) {
     // As in Maelstrom, a client stays with one node and never retries.
-    const own = nodes[place % nodes.length] as NodeId;
+    const own = nodes[index % nodes.length] as NodeId;
     return {
       async invoke(operation): Promise<Answer> {
         const node = operation.node ?? own;

@@ -72,7 +72,7 @@ class Row {
       this.tookEffect,
       ...[STEPS, SAFETY, HISTORY].map((each) => this.rejected.get(each) ?? 0),
     ];
-    const columns = counts.map((count, place) => String(count).padStart([4, 11, 7, 7, 8][place] ?? 0)).join('');
+    const columns = counts.map((count, index) => String(count).padStart([4, 11, 7, 7, 8][index] ?? 0)).join('');
     const rules = [...this.rules].sort(([, left], [, right]) => right - left).map((rule) => rule.join(' '));
     const lines = [`${name.padEnd(42)} ${columns}  ${rules.join(', ') || 'none'}`];
     if ('blind' in kill.steps) lines.push(`    steps are blind: ${kill.steps.blind}`);

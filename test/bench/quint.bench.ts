@@ -39,7 +39,7 @@ export default async function bench(): Promise<void> {
     const spec = write('echo.qnt', SPECIFICATION);
     for (const nodes of [[['ask', 'answer', 'hear']], [['ask', 'hear'], ['answer']]]) {
       // The first length is only a warm-up.
-      for (const [place, rounds] of [1000, 4000, 40_000].entries()) {
+      for (const [index, rounds] of [1000, 4000, 40_000].entries()) {
         const files = nodes.map((actions, node) => {
           const lines = (id: number) => actions.map((action) => `${JSON.stringify({ action, args: [id] })}\n`).join('');
           return write(`${node}.ndjson`, Array.from({ length: rounds }, (_, id) => lines(id)).join(''));
@@ -47,7 +47,7 @@ export default async function bench(): Promise<void> {
         const start = cpuSeconds();
         const { verdict, events } = await checkQuintTrace(files, { spec, invariants: ['Asked'] });
         const rate = grouped(Math.round(events / (cpuSeconds() - start)));
-        if (place > 0)
+        if (index > 0)
           console.log(`${files.length} file(s), ${grouped(events)} steps: ${verdict}, ${rate} steps a CPU second`);
       }
     }

@@ -102,7 +102,7 @@ export interface Ids {
 }
 
 async function setUp({ nodes }: { readonly nodes: readonly NodeId[] }): Promise<Map<NodeId, Ids>> {
-  return new Map(nodes.map((node, place) => [node, { current: place + 1, fresh: place + 1 }]));
+  return new Map(nodes.map((node, index) => [node, { current: index + 1, fresh: index + 1 }]));
 }
 
 export async function changeMembership(

@@ -53,7 +53,7 @@ export const levels: Readonly<Record<string, (lines: readonly TraceEvent[]) => T
 export function sampled(events: readonly TraceEvent[], every: number, kept: readonly string[] = []): TraceLine[] {
   const lines: TraceLine[] = [];
   const nodes = new Map<string, Record<string, unknown>>();
-  events.forEach((event, place) => {
+  events.forEach((event, position) => {
     const { node, name } = event;
     const state = nodes.get(node) ?? {};
     nodes.set(node, state);
@@ -77,9 +77,9 @@ export function sampled(events: readonly TraceEvent[], every: number, kept: read
     }
     if (kept.includes(name)) lines.push({ ...event });
     // Vary which fields each `State` has. Record no `State` between a candidacy and the candidate's vote for itself.
-    const recorded = Object.entries(state).filter((_, field) => (place / every + field) % 3 < 2);
+    const recorded = Object.entries(state).filter((_, field) => (position / every + field) % 3 < 2);
     const between = state.role === 'candidate' && state.votedFor === null;
-    if (place % every === 0 && !between)
+    if (position % every === 0 && !between)
       lines.push({ kind: 'trace', node, name: 'State', ...Object.fromEntries(recorded) });
   });
   return lines;
@@ -88,7 +88,7 @@ export function sampled(events: readonly TraceEvent[], every: number, kept: read
 /** The result of `assay spec trace` for these lines. */
 export function judgePartial(lines: readonly TraceLine[], given?: readonly string[]): CheckResult {
   const reader = new TraceFileReader();
-  const events = lines.flatMap((line, place) => reader.read(JSON.stringify(line), 'trace.ndjson', place + 1));
+  const events = lines.flatMap((line, index) => reader.read(JSON.stringify(line), 'trace.ndjson', index + 1));
   return judge(events, reader, given);
 }
 
@@ -97,7 +97,7 @@ export function judgeTrusted(lines: readonly TraceLine[]): CheckResult {
   if (lines[0]?.tag === 'trace') return judgePartial(lines);
   const reader = new TraceFileReader();
   if (lines[0]?.kind === 'header') reader.read(JSON.stringify(lines[0]), 'trace.ndjson', 1);
-  const events = lines.map((line, place): TraceLine => ({ ...line, file: 'trace.ndjson', line: place + 1 }));
+  const events = lines.map((line, index): TraceLine => ({ ...line, file: 'trace.ndjson', line: index + 1 }));
   return judge(events.filter(({ kind }) => kind === 'trace') as unknown as PartialTraceEvent[], reader);
 }
 

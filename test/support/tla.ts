@@ -41,8 +41,8 @@ export async function simulate(spec: string, folder: string, depth: number): Pro
   const states = readFileSync(join(folder, file), 'utf8').matchAll(
     /(?:\\\* <([\w!]+).*\n)?STATE_\d+ ==([\s\S]*?)\n\n/g,
   );
-  return [...states].map(([, action = 'Next', text = ''], place) => ({
-    action: place === 0 ? 'Init' : action.replace(/^(Unnamed)?Action$/, 'Next'),
+  return [...states].map(([, action = 'Next', text = ''], index) => ({
+    action: index === 0 ? 'Init' : action.replace(/^(Unnamed)?Action$/, 'Next'),
     state: plain(parseState(text)) as Record<string, unknown>,
   }));
 }

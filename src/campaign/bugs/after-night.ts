@@ -44,8 +44,8 @@ export function afterNight(
     advance(entry, stateOf(entry, now, mayHaveRecurred), now, nights);
     return newsOf(entry, notes);
   });
-  for (const [place, each] of news.entries())
-    each.partOf = news.slice(0, place).find((other) => !other.partOf && goTogether(other, each, nights))?.name;
+  for (const [index, each] of news.entries())
+    each.partOf = news.slice(0, index).find((other) => !other.partOf && goTogether(other, each, nights))?.name;
   const rank = ({ state, reason }: BugNews) => BUG_STATES.indexOf(state) + (reason ? 0.5 : 0);
   return {
     bugs: entries.map(({ bug }) => bug),

@@ -29,18 +29,18 @@ export function occurrencesIn(record: RunRecord, failures: readonly Failure[], r
       return { key, failure: failureOf(failure), headline, near, fromUs: anomaly?.fromUs, runs: 1, ...marks };
     });
   const all = [
-    ...failures.flatMap((failure, place) => {
+    ...failures.flatMap((failure, index) => {
       const [first, ...others] = inTime(anomaliesOf(failure, checks), (each) => each);
       return [
-        ...occurrencesOf(failure, first ? [first] : [], place > 0 ? { isLater: true } : {}),
+        ...occurrencesOf(failure, first ? [first] : [], index > 0 ? { isLater: true } : {}),
         ...others.flatMap((each) => occurrencesOf(failure, [each], { isLater: true })),
       ];
     }),
-    ...known.flatMap((at, place) =>
-      list[at]?.bug ? occurrencesOf(list[at], matched[place] as Anomalies, { isKnown: true }) : [],
+    ...known.flatMap((at, index) =>
+      list[at]?.bug ? occurrencesOf(list[at], matched[index] as Anomalies, { isKnown: true }) : [],
     ),
   ];
-  return all.filter(({ key }, place) => all.findIndex((each) => each.key === key) === place);
+  return all.filter(({ key }, index) => all.findIndex((each) => each.key === key) === index);
 }
 
 /** Whether the occurrence may be this symptom, as far as one can tell without shrinking its run. */

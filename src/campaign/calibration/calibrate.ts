@@ -110,7 +110,7 @@ export class Calibrator {
     const hasLeader = !isLeaderless(plan) && like.nodes > 2;
     const nemeses = plan.options.nemeses
       .filter(({ name }) => hasLeader || name !== cut.name)
-      .map(({ name, options }, place) => ({ name, options: { ...options, interval: place === 0 ? CALM : '1ms' } }));
+      .map(({ name, options }, index) => ({ name, options: { ...options, interval: index === 0 ? CALM : '1ms' } }));
     return { nemeses, hasLeader };
   }
 }

@@ -37,9 +37,9 @@ export async function measure<Options extends RunOptions, Played extends Try>(
   const played: Played[] = [];
   for (let begun = 0; begun < mostTries; begun += width) {
     const length = Math.min(width + ahead, mostTries - begun);
-    const upcoming = Array.from({ length }, (_, place) => timings(run, from + begun + place));
+    const upcoming = Array.from({ length }, (_, index) => timings(run, from + begun + index));
     const group = upcoming.splice(0, width);
-    const playing = group.map((options, place) => plan.play(options, upcoming, from + begun + place));
+    const playing = group.map((options, index) => plan.play(options, upcoming, from + begun + index));
     // Let every try end before an error is thrown: each may have a cluster to stop.
     for (const each of await Promise.allSettled(playing)) {
       if (each.status === 'rejected') throw each.reason;

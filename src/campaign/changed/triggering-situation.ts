@@ -58,8 +58,8 @@ export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step
   const runEvents = new RunEvents();
   for await (const event of readEvents(file)) runEvents.onEvent(event);
   const mets = runEvents.metAt(runEvents.injections.map(beganUsOf), finding.anomaly);
-  return runEvents.injections.flatMap((event, place) => {
-    const [{ fault, at }, met] = [event, mets[place]];
+  return runEvents.injections.flatMap((event, index) => {
+    const [{ fault, at }, met] = [event, mets[index]];
     return met ? [{ fromUs: dueUsOf(event, runEvents), fault, ...(at && { at }), met }] : [];
   });
 }

@@ -124,13 +124,13 @@ export class EpisodeDrawer {
     return !target.drawsSizes || this.run.nodes === Math.min(nodes, target.system.mostNodes ?? nodes);
   }
 
-  /** The faults of the episode in this place, from 0. */
-  faultsOf(schedule: DirectedSchedule, place: number): Nemeses {
+  /** The faults of the episode with this index. */
+  faultsOf(schedule: DirectedSchedule, index: number): Nemeses {
     const { electionMs, run } = this;
     const { target } = this.possible;
-    const random = this.random.fork(`episode ${place + 1}`);
+    const random = this.random.fork(`episode ${index + 1}`);
     const tempo = target.scale.tempo(random, () => electionMs).faults * target.slowdownWith(run.systemOptions);
-    const isLong = this.isDense && place % DENSE.longEvery === 1;
+    const isLong = this.isDense && index % DENSE.longEvery === 1;
     const lengthMs = electionMs * (isLong ? DENSE.elections : between(random, ELECTIONS));
     const limits = {
       lengthMs,
@@ -209,7 +209,7 @@ function fitted(
 
 /** The nemeses of a run that plays these episodes. */
 export function numbered(episodes: readonly Episode[]): Nemeses {
-  return episodes.flatMap(({ nemeses }, place) =>
-    nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
+  return episodes.flatMap(({ nemeses }, index) =>
+    nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(index + 1) } })),
   );
 }

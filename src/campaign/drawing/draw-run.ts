@@ -95,11 +95,11 @@ export class RunDrawer {
     // Standard scenarios get twice as many crashes as other episodes.
     const crashesEvery = Math.round(1 / (2 * crashShare(startCost)));
     const episodes: Episode[] = [];
-    for (const [place, { name, schedules }] of scenarios.entries()) {
-      const crash = (scenarios.length - 1 - place) % crashesEvery === 0 ? 'unsynced' : 'none';
+    for (const [index, { name, schedules }] of scenarios.entries()) {
+      const crash = (scenarios.length - 1 - index) % crashesEvery === 0 ? 'unsynced' : 'none';
       episodes.push({
         scenario: name,
-        nemeses: await drawer.audited(drawer.faultsOf(schedules[0] ?? [], place), crash),
+        nemeses: await drawer.audited(drawer.faultsOf(schedules[0] ?? [], index), crash),
       });
     }
     return withEpisodes(drawer.run, episodes, possible);

@@ -162,12 +162,12 @@ export function drawFaults(
   const { outageFactor, longestDelayMs = Infinity, jumpMs, slowSyncMs, damagesFiles } = target.scale;
   const stretch = { tempo, outageFactor, longestMs: longestDelayMs };
   let neededMs: number | undefined;
-  const nemeses = schedule.map((nemesis, place) => {
+  const nemeses = schedule.map((nemesis, index) => {
     const { name, options, durationMs, intervalMs } = drawNemesis(withSlowSync(nemesis, slowSyncMs), random, stretch);
     if (nemesis.rounds !== undefined) neededMs ??= nemesis.rounds * (intervalMs + durationMs);
     const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
-    const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${place}`));
+    const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${index}`));
     const isTooFast =
       target.givenOptions.episodes &&
       name === 'disk' &&

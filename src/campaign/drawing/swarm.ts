@@ -26,8 +26,8 @@ export async function drawSwarm(
   const wanted = random.pick(FAMILIES_IN_A_RUN);
   let left = families.filter(({ weight, needs }) => weight > 0 && needs.every(cluster.has));
   let swarm: Swarm = { families: [], schedule: [] };
-  for (let place = first; left.length > 0 && swarm.families.length < wanted; place = random.float()) {
-    const { family, inFamily } = familyAt(place, left);
+  for (let position = first; left.length > 0 && swarm.families.length < wanted; position = random.float()) {
+    const { family, inFamily } = familyAt(position, left);
     const { name, isAlone } = family;
     const own = random.fork(name);
     const suitable = schedulesOf(family, cluster, own);
@@ -44,13 +44,13 @@ export async function drawSwarm(
 }
 
 /** The golden ratio's multiples spread evenly at every length, so even a hunt of ten runs has each family's share. */
-export function placeInTable(run: number, huntSeed: number): number {
+export function positionInTable(run: number, huntSeed: number): number {
   return (new Random(huntSeed).fork('table').float() + (run * (Math.sqrt(5) - 1)) / 2) % 1;
 }
 
-/** The family at this place of the table, and the place within that family. Both are from 0 to 1. */
-function familyAt(place: number, families: readonly Family[]): { family: Family; inFamily: number } {
-  let left = place * totalWeight(families);
+/** The family at this position of the table, and the position within that family. Both are from 0 to 1. */
+function familyAt(position: number, families: readonly Family[]): { family: Family; inFamily: number } {
+  let left = position * totalWeight(families);
   for (const family of families) {
     if (left < family.weight) return { family, inFamily: left / family.weight };
     left -= family.weight;

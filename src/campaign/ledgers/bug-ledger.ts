@@ -96,9 +96,9 @@ export class BugLedger implements Ledger {
     const isAnswered = () =>
       this.folder.bisects && this.state.replays.some(({ conclusion }) => conclusion === 'occurs');
     for (const { replay } of replays) if (!isAnswered()) await replay.asStored();
-    for (const [place, { replay, conclude }] of replays.entries()) {
+    for (const [index, { replay, conclude }] of replays.entries()) {
       // Most need only a few tries, so one may take more than an equal share.
-      untilMs = budget.spentMs() + (endMs - budget.spentMs()) * (place < replays.length - 1 ? 2 / 3 : 1);
+      untilMs = budget.spentMs() + (endMs - budget.spentMs()) * (index < replays.length - 1 ? 2 / 3 : 1);
       if (!isAnswered()) await replay.withOtherTimings();
       conclude();
     }
@@ -146,7 +146,7 @@ export class BugLedger implements Ledger {
   /** Each shard must know which bugs are open. The fixed ones are shared out, and another comes first each night. */
   private bugsToReplay(): Bug[] {
     const { index = 1, of = 1 } = this.record.shard ?? {};
-    const fixed = this.folder.bugs.filter((bug) => bug.fixed).filter((_, place) => place % of === index - 1);
+    const fixed = this.folder.bugs.filter((bug) => bug.fixed).filter((_, position) => position % of === index - 1);
     const first = this.night() % (fixed.length || 1);
     return [...this.folder.bugs.filter((bug) => !bug.fixed), ...fixed.slice(first), ...fixed.slice(0, first)];
   }

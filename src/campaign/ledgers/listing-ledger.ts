@@ -20,8 +20,8 @@ export class ListingLedger implements Ledger {
     const { record } = this;
     const { runId, record: stored, options, title, verdict, judgesService, doubt, replay, counts, judgedSteps } = run;
     if (runId === undefined && isInterrupted(run)) return;
-    const place = record.runs.findIndex((each) => each.title === title);
-    const [earlier] = place < 0 ? [] : record.runs.splice(place, 1);
+    const index = record.runs.findIndex((each) => each.title === title);
+    const [earlier] = index < 0 ? [] : record.runs.splice(index, 1);
     if (earlier && !isInterrupted(earlier)) record.replaced = [...(record.replaced ?? []), earlier];
     if (runId === undefined) {
       if (verdict === 'invalid') throw new BrokenInvariant(`${title} found a violation, but has no folder`);

@@ -140,23 +140,23 @@ export class SearchLedger implements Ledger {
    */
   private addFailures(run: RunSummary): void {
     const { failures, later = [], failureOccurrences = [] } = run;
-    const hasOwnTrigger = (place: number): boolean => {
+    const hasOwnTrigger = (index: number): boolean => {
       const [seen, earlier] = [
-        failureOccurrences[failures.length + place],
-        failureOccurrences.slice(0, failures.length + place),
+        failureOccurrences[failures.length + index],
+        failureOccurrences.slice(0, failures.length + index),
       ];
       return seen !== undefined && isApart(seen, earlier) && earlier.some((each) => triggerOf(each) !== undefined);
     };
     const consequences = (from: number) => {
-      const end = later.findIndex((_, place) => place >= from && hasOwnTrigger(place));
+      const end = later.findIndex((_, index) => index >= from && hasOwnTrigger(index));
       return later.slice(from, end < 0 ? undefined : end);
     };
     let isNew = failures.some((seen) => !this.found(seen));
     for (const seen of failures) this.addFailure(seen, { ...run, later: consequences(0) });
-    for (const [place, { failure, ...told }] of later.entries()) {
-      if (isNew && !hasOwnTrigger(place)) continue;
+    for (const [index, { failure, ...told }] of later.entries()) {
+      if (isNew && !hasOwnTrigger(index)) continue;
       isNew = !this.found(failure);
-      this.addFailure(failure, { ...run, ...told, later: consequences(place + 1) });
+      this.addFailure(failure, { ...run, ...told, later: consequences(index + 1) });
     }
   }
 

@@ -47,27 +47,27 @@ export class EpisodesObserver {
     const length = Math.max(1, episodesIn(record.options));
     const [ready = { timeUs: 0, work: 0, wallMs: 0 }, ...ends] = this.boundaries;
     const total = { work: this.workWith(Number.parseInt(record.facts.systemCalls ?? '0', 10)), wallMs: record.wallMs };
-    const boundary = (place: number): Cost => [ready, ...ends][place] ?? total;
-    const costOf = (place: number, unit: keyof Cost): number => {
+    const boundary = (index: number): Cost => [ready, ...ends][index] ?? total;
+    const costOf = (index: number, unit: keyof Cost): number => {
       const shared = total[unit] - (boundary(length)[unit] - ready[unit]);
-      return Math.max(0, boundary(place + 1)[unit] - boundary(place)[unit] + shared / length);
+      return Math.max(0, boundary(index + 1)[unit] - boundary(index)[unit] + shared / length);
     };
-    const placeAt = (timeUs: Micros): number => Math.min(length - 1, ends.filter((end) => end.timeUs < timeUs).length);
-    const reachedIn = (place: number | 'start'): number[] =>
+    const indexAt = (timeUs: Micros): number => Math.min(length - 1, ends.filter((end) => end.timeUs < timeUs).length);
+    const reachedIn = (index: number | 'start'): number[] =>
       [...firstUs].flatMap(([sign, timeUs]) =>
-        (timeUs < ready.timeUs ? 'start' : placeAt(timeUs)) === place ? hash32(sign, 0) : [],
+        (timeUs < ready.timeUs ? 'start' : indexAt(timeUs)) === index ? hash32(sign, 0) : [],
       );
-    const placeOf = (failure: Failure): number => {
+    const indexOf = (failure: Failure): number => {
       const anomaly = findingOf(record.checks, failure)?.anomaly;
-      return anomaly ? placeAt(provenAtUs(anomaly)) : length - 1;
+      return anomaly ? indexAt(provenAtUs(anomaly)) : length - 1;
     };
     return {
       start: { work: ready.work, reached: reachedIn('start') },
-      episodes: Array.from({ length }, (_, place) => ({
-        work: costOf(place, 'work'),
-        wallMs: costOf(place, 'wallMs'),
-        reached: reachedIn(place),
-        failures: failures.filter((failure) => placeOf(failure) === place).map(nameOf),
+      episodes: Array.from({ length }, (_, index) => ({
+        work: costOf(index, 'work'),
+        wallMs: costOf(index, 'wallMs'),
+        reached: reachedIn(index),
+        failures: failures.filter((failure) => indexOf(failure) === index).map(nameOf),
       })),
     };
   }

@@ -69,8 +69,8 @@ export class FailingEpisodes {
     const endUs = lastKept < this.last || this.isStandstill ? startsUs[lastKept + 1] : undefined;
     let run = endUs === undefined ? this.whole : endedAt(this.whole, endUs);
     // The latest gap comes first, so that the times of the others stay.
-    for (const [place, episode] of [...kept.entries()].reverse()) {
-      const [fromUs = 0, toUs = 0] = [startsUs[(kept[place - 1] ?? -1) + 1], startsUs[episode]];
+    for (const [index, episode] of [...kept.entries()].reverse()) {
+      const [fromUs = 0, toUs = 0] = [startsUs[(kept[index - 1] ?? -1) + 1], startsUs[episode]];
       if (fromUs < toUs) run = without(run, fromUs, toUs, failing);
     }
     return run;
@@ -98,10 +98,10 @@ export class FailingEpisodes {
     const offered = options.nemeses.filter(({ name }) => names?.includes(name) ?? true);
     if (involved.episodesUs) {
       const numbers = [...new Set(options.nemeses.map(episodeOf))].filter(Boolean).sort((left, right) => left - right);
-      const nemeses = kept.flatMap((episode, place) =>
+      const nemeses = kept.flatMap((episode, index) =>
         offered
           .filter((nemesis) => episodeOf(nemesis) === numbers[episode])
-          .map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
+          .map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(index + 1) } })),
       );
       return nemeses.length > 0 ? { ...options, nemeses, timeLimitMs: shortestMs(options) } : undefined;
     }

@@ -14,8 +14,8 @@ export const fewerLosses: Simplification<ScheduledRun> = {
     const sparable = lostBy.flatMap((lost = []) => lost.filter((loss) => canBeSpared(loss, lost)));
     return (sparable.length === 1 ? [[]] : shorterLists(sparable)).map((kept: readonly Loss[]) => {
       const isLost = (loss: Loss) => kept.includes(loss) || !sparable.includes(loss);
-      const faults = options.schedule.faults.map((each, place) => {
-        const lost = lostBy[place]?.filter(isLost);
+      const faults = options.schedule.faults.map((each, index) => {
+        const lost = lostBy[index]?.filter(isLost);
         return lost ? { ...each, lost } : each;
       });
       return withSchedule(options, { faults });

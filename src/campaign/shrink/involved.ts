@@ -35,7 +35,7 @@ export const fewerEpisodes: Simplification<ScheduledRun> = {
     const { options } = failing;
     const starts = episodeStarts(options.schedule.faults);
     const halves = starts.length > 3 ? [fromTime(options, starts[starts.length >> 1] as Micros, failing)] : [];
-    const singles = starts.slice(1).map((endUs, place) => without(options, starts[place] as Micros, endUs, failing));
+    const singles = starts.slice(1).map((endUs, index) => without(options, starts[index] as Micros, endUs, failing));
     return [...halves, ...singles];
   },
 };

@@ -108,8 +108,8 @@ export class ScheduleRecorder {
         .reverse()
         .map(({ fromUs, inject }) => ({ fromUs: fromUs - startUs, function: inject.at?.function ?? '' })),
       servedUntilUs: Math.max(0, this.servedUs - startUs),
-      onOtherKeys: invocations.flatMap((each, place) =>
-        isOnOtherKey(each, keys) ? (entries[place]?.number ?? []) : [],
+      onOtherKeys: invocations.flatMap((each, index) =>
+        isOnOtherKey(each, keys) ? (entries[index]?.number ?? []) : [],
       ),
       leaders: this.leaders.all.map(({ fromUs, node }) => ({ fromUs: fromUs - startUs, node })),
     };
@@ -151,8 +151,8 @@ export class ScheduleRecorder {
       };
     const loadUs = usFromMs((longer || options).timeLimitMs);
     const all = this.operations();
-    const renewals = this.invocations.flatMap(({ renewsKeys, skipped = 0 }, place) =>
-      renewsKeys ? (all[place]?.number ?? 0) - skipped : [],
+    const renewals = this.invocations.flatMap(({ renewsKeys, skipped = 0 }, index) =>
+      renewsKeys ? (all[index]?.number ?? 0) - skipped : [],
     );
     const operations = all.filter(({ atUs }) => atUs < loadUs);
     const load = hasCommands ? { commands: this.commands() } : { operations, ...(renewals.length > 0 && { renewals }) };
@@ -206,8 +206,8 @@ export class ScheduleRecorder {
 
   private operations(): ScheduledOperation[] {
     let drawn = 0;
-    return this.invocations.map((event, place) => {
-      const atUs = this.dueUs[place] as Micros;
+    return this.invocations.map((event, index) => {
+      const atUs = this.dueUs[index] as Micros;
       drawn += event.skipped ?? 0;
       if (!event.isAdded) return { atUs, number: drawn++, ...(event.node !== undefined && { node: event.node }) };
       const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, ...operation } = event;

@@ -131,22 +131,22 @@ export async function simplified<Options extends RunOptions>(
       let candidates = way.candidates(best, limits);
       // After a success, continue at the same index of the new list: the bigger simplifications before it have just
       // been tried without success.
-      for (let place = 0; place < candidates.length && mayContinue(); ) {
-        const next = candidates.slice(place, place + span);
+      for (let index = 0; index < candidates.length && mayContinue(); ) {
+        const next = candidates.slice(index, index + span);
         const failing = await tries.firstFailing(next, {
           // If there are fewer candidates than free slots, each gets more tries.
           each: Math.max(stage.tries.simpler, Math.floor(tries.width / next.length)),
           wereTried: idle > 0,
           timings: stage.timings,
-          later: candidates.slice(place + span),
+          later: candidates.slice(index + span),
         });
         if (!failing && mayContinue()) for (const each of next) environment.onResisted?.(each, best.options);
         if (failing && (await isBetter(failing, way))) {
           best = tries.keep(way.name, failing);
           onKept?.(best);
           candidates = way.candidates(best, limits);
-          if (way.startsOver) place = 0;
-        } else place += span;
+          if (way.startsOver) index = 0;
+        } else index += span;
       }
     }
     idle = best === before ? idle + 1 : 0;

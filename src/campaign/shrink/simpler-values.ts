@@ -10,11 +10,11 @@ const STEP = 1e-6;
 /** One way for each operation before the violation: it tries those that the workload offers in its place. */
 export const SIMPLER_VALUES = Array.from(
   { length: MOST_SIMPLIFIED },
-  (_, place): Simplification<ScheduledRun> => ({
+  (_, index): Simplification<ScheduledRun> => ({
     name: 'simpler values',
     startsOver: true,
     candidates({ options, simplifiable }) {
-      const { number = 0, choices = 0 } = simplifiable?.[place] ?? {};
+      const { number = 0, choices = 0 } = simplifiable?.[index] ?? {};
       const { simpler = [] } = options.schedule;
       const path = simpler.find((each) => each.number === number)?.path ?? [];
       const others = simpler.filter((each) => each.number !== number);

@@ -59,5 +59,5 @@ export function hasLess(shrunk: FailingRun, original: FailingRun): boolean {
   };
   if (simplerStepsIn(shrunk.options) > simplerStepsIn(original.options)) return true;
   const before = partsOf(original);
-  return partsOf(shrunk).some((size, place) => size < (before[place] ?? 0));
+  return partsOf(shrunk).some((size, index) => size < (before[index] ?? 0));
 }

@@ -96,7 +96,7 @@ export class Tries {
     const numberAfter = (more: number) => (wereTried ? this.runs + more + 1 : 0);
     const retry = (run: Options, from: number, mostTries: number, next: readonly Options[], width = 1) => {
       const upcoming = next.slice(0, this.environment.threads?.ahead ?? 0);
-      const following = upcoming.map((other, place) => timings(other, numberAfter(mostTries * (place + 1))));
+      const following = upcoming.map((other, index) => timings(other, numberAfter(mostTries * (index + 1))));
       return this.failingOf(run, { timings, from, mostTries, width }, following, orElse);
     };
     if (this.width > 1) {
@@ -107,8 +107,8 @@ export class Tries {
     }
     // Each candidate is tried once before any is retried.
     for (const isRetry of [false, true]) {
-      for (const [place, run] of candidates.entries()) {
-        const next = [...candidates.slice(place + 1), ...later];
+      for (const [index, run] of candidates.entries()) {
+        const next = [...candidates.slice(index + 1), ...later];
         const [failing] = await (isRetry
           ? retry(run, numberAfter(0) || 1, each - 1, next)
           : retry(run, numberAfter(0), 1, next));

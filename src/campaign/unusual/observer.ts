@@ -81,10 +81,10 @@ export class SignsObserver {
     const beganUs = invalid
       .flatMap(({ anomalies }) => (anomalies.length > 0 ? anomalies.map(({ fromUs = 0 }) => fromUs) : 0))
       .reduce((first, each) => Math.min(first, each), Number.POSITIVE_INFINITY);
-    const place = this.episodes.findLastIndex(({ endUs }) => endUs < beganUs);
-    const last = this.episodes[place];
+    const index = this.episodes.findLastIndex(({ endUs }) => endUs < beganUs);
+    const last = this.episodes[index];
     if (!last) return undefined;
-    const tally = { ...this.until(last.endUs, record), episodes: place + 1, faults: last.faults };
+    const tally = { ...this.until(last.endUs, record), episodes: index + 1, faults: last.faults };
     // The others serve on while one node is stuck, so an episode proves nothing of a line that keeps coming.
     if (invalid.some(({ checker }) => LIVENESS_CHECKS.includes(checker))) {
       for (const [sign, times] of Object.entries(this.until(Number.POSITIVE_INFINITY, record).most))

@@ -119,11 +119,11 @@ class LeasedLocksChecker extends StepChecker {
       this.report('token-order', title, step, [earlier.acquired], [because]);
     }
     const { holdings } = lock;
-    const place = holdings.findLastIndex((each) => each.token <= token) + 1;
-    holdings.splice(place, 0, holding);
-    if (place === holdings.length - 1) lock.latest = holding;
-    this.requireEnded(holdings[place - 1], holding);
-    this.requireEnded(holding, holdings[place + 1]);
+    const index = holdings.findLastIndex((each) => each.token <= token) + 1;
+    holdings.splice(index, 0, holding);
+    if (index === holdings.length - 1) lock.latest = holding;
+    this.requireEnded(holdings[index - 1], holding);
+    this.requireEnded(holding, holdings[index + 1]);
     if (holdings.length > REMEMBERED) holdings.shift();
   }
 

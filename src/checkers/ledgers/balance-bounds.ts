@@ -44,7 +44,7 @@ export class BalanceBounds {
   /** The most recent transfers, in call order, without those that failed. */
   readonly transfers: Transfer[] = [];
   /** For each account, the index of its `out` sum. Its `in` sum follows. */
-  private readonly places = new Map<string, number>();
+  private readonly indexes = new Map<string, number>();
   private readonly acknowledged: number[] = [];
   private readonly possible: number[] = [];
   /** Balances when the ledger was opened. Empty if unknown. */
@@ -84,8 +84,8 @@ export class BalanceBounds {
 
   fail(transfer: Transfer): void {
     this.add(this.possible, transfer, -transfer.amount);
-    const place = this.transfers.indexOf(transfer);
-    if (place >= 0) this.transfers.splice(place, 1);
+    const index = this.transfers.indexOf(transfer);
+    if (index >= 0) this.transfers.splice(index, 1);
   }
 
   /**
@@ -95,24 +95,24 @@ export class BalanceBounds {
    */
   bounds(name: string, certain: Certain, own: Transfer | undefined): Bounds {
     const first = this.opening[name] ?? 0;
-    const place = this.placeOf(name);
+    const index = this.indexOf(name);
     const sure = {
-      out: (certain[place] ?? 0) + (own?.from === name ? own.amount : 0),
-      in: (certain[place + 1] ?? 0) + (own?.to === name ? own.amount : 0),
+      out: (certain[index] ?? 0) + (own?.from === name ? own.amount : 0),
+      in: (certain[index + 1] ?? 0) + (own?.to === name ? own.amount : 0),
     };
-    const possible = { out: this.possible[place] as number, in: this.possible[place + 1] as number };
+    const possible = { out: this.possible[index] as number, in: this.possible[index + 1] as number };
     return { first, sure, possible, least: first + sure.in - possible.out, most: first + possible.in - sure.out };
   }
 
   private add(sums: number[], { from, to }: Transfer, amount: number): void {
-    (sums[this.placeOf(from)] as number) += amount;
-    (sums[this.placeOf(to) + 1] as number) += amount;
+    (sums[this.indexOf(from)] as number) += amount;
+    (sums[this.indexOf(to) + 1] as number) += amount;
   }
 
-  private placeOf(name: string): number {
-    const known = this.places.get(name);
+  private indexOf(name: string): number {
+    const known = this.indexes.get(name);
     if (known !== undefined) return known;
-    this.places.set(name, this.possible.length);
+    this.indexes.set(name, this.possible.length);
     this.acknowledged.push(0, 0);
     this.possible.push(0, 0);
     return this.possible.length - 2;

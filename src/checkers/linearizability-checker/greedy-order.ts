@@ -99,7 +99,7 @@ function candidatesOf<State, Input, Output>(
 
 function byCall(operations: readonly Timed[], ops: readonly number[], pulse: Pulse): number[] {
   const order = inOrderOf(new Float64Array(ops.map((op) => (operations[op] as Timed).call)), pulse);
-  return ops.map((_, place) => ops[order[place] as number] as number);
+  return ops.map((_, position) => ops[order[position] as number] as number);
 }
 
 /** The bitmask in {@link Path.tried} which means that all candidates have been tried. */
@@ -118,7 +118,7 @@ class Path<State, Input, Output> {
    */
   private readonly states: State[];
   private readonly tried: Int32Array;
-  private readonly places: Int32Array;
+  private readonly positions: Int32Array;
   /**
    * `furthest` is the path length at the furthest dead end. `blocked` is the operation that could not be placed there.
    */
@@ -140,7 +140,7 @@ class Path<State, Input, Output> {
     this.crashed = crashed;
     this.states = new Array<State>(returned.length + 1).fill(model.init);
     this.tried = new Int32Array(returned.length + 1);
-    this.places = new Int32Array(returned.length);
+    this.positions = new Int32Array(returned.length);
   }
 
   /** The whole linearization, or `undefined` if the guess is given up. */
@@ -170,18 +170,23 @@ class Path<State, Input, Output> {
       let best = -1;
       let bestReturn = 0;
       let bestState = state;
-      for (let place = length; place < size && tried !== ALL; place++) {
-        const { input, output, call, return: returned } = operations[order[place] as number] as Returned<Input, Output>;
-        if (place === length || returned < firstReturn) firstReturn = returned;
+      for (let position = length; position < size && tried !== ALL; position++) {
+        const {
+          input,
+          output,
+          call,
+          return: returned,
+        } = operations[order[position] as number] as Returned<Input, Output>;
+        if (position === length || returned < firstReturn) firstReturn = returned;
         if (call > firstReturn) break;
-        this.isTooWide = place - length === WIDEST;
+        this.isTooWide = position - length === WIDEST;
         if (this.isTooWide) return false;
-        if ((tried >> (place - length)) & 1) continue;
+        if ((tried >> (position - length)) & 1) continue;
         const next = model.step(state, input, output);
         if (next === undefined) continue;
         if (model.readOnly?.(input, output)) tried = ALL;
         else if (best >= 0 && returned >= bestReturn) continue;
-        best = place;
+        best = position;
         bestReturn = returned;
         bestState = next;
       }
@@ -202,11 +207,11 @@ class Path<State, Input, Output> {
       this.blocked = urgent;
     }
     const firstReturn = (operations[urgent] as Returned<Input, Output>).return;
-    for (let place = length; place < order.length; place++) {
-      const op = order[place] as number;
+    for (let position = length; position < order.length; position++) {
+      const op = order[position] as number;
       const { input, output, call } = operations[op] as Returned<Input, Output>;
       if (call > firstReturn) break;
-      if (!this.needy.has(op) || (tried >> (place - length)) & 1) continue;
+      if (!this.needy.has(op) || (tried >> (position - length)) & 1) continue;
       const used = new Set(this.helpers.values());
       for (const helper of this.crashed) {
         const helping = operations[helper] as Operation<Input, Output>;
@@ -216,7 +221,7 @@ class Path<State, Input, Output> {
         const next = between === undefined ? undefined : model.step(between, input, output);
         if (next === undefined) continue;
         this.helpers.set(op, helper);
-        this.take(place, next, tried);
+        this.take(position, next, tried);
         return true;
       }
     }
@@ -228,8 +233,8 @@ class Path<State, Input, Output> {
     const { order, operations } = this;
     let first = -1;
     let firstReturn = Number.POSITIVE_INFINITY;
-    for (let place = this.length; place < order.length; place++) {
-      const op = order[place] as number;
+    for (let position = this.length; position < order.length; position++) {
+      const op = order[position] as number;
       const { call, return: returned } = operations[op] as Returned<Input, Output>;
       if (call > firstReturn) break;
       if (returned >= firstReturn) continue;
@@ -261,9 +266,9 @@ class Path<State, Input, Output> {
   private take(best: number, state: State, tried: number): void {
     const { order, length } = this;
     const chosen = order[best] as number;
-    for (let place = best; place > length; place--) order[place] = order[place - 1] as number;
+    for (let position = best; position > length; position--) order[position] = order[position - 1] as number;
     order[length] = chosen;
-    this.places[length] = best;
+    this.positions[length] = best;
     this.tried[length] = tried | (1 << (best - length));
     this.tried[length + 1] = 0;
     this.states[length + 1] = state;
@@ -274,8 +279,8 @@ class Path<State, Input, Output> {
     const { order } = this;
     const length = --this.length;
     const op = order[length] as number;
-    const from = this.places[length] as number;
-    for (let place = length; place < from; place++) order[place] = order[place + 1] as number;
+    const from = this.positions[length] as number;
+    for (let position = length; position < from; position++) order[position] = order[position + 1] as number;
     order[from] = op;
     this.helpers.delete(op);
   }

@@ -200,7 +200,7 @@ export class Digests {
     point.agreed = new Map(getOrAdd(this.agreements, point.scope, () => new Map()));
     if (this.disputed.push(point) <= 2 * KEPT.disputed) return;
     const told = this.occurrences().map((each) => each.point);
-    const spare = this.disputed.findIndex((each, place) => place >= KEPT.disputed && !told.includes(each));
+    const spare = this.disputed.findIndex((each, index) => index >= KEPT.disputed && !told.includes(each));
     this.disputed.splice(spare < 0 ? KEPT.disputed : spare, 1);
   }
 
@@ -280,9 +280,9 @@ export class Digests {
 }
 
 function pairsIn(point: Point, readings: readonly Reading[]): Difference[] {
-  return readings.flatMap((later, place) =>
+  return readings.flatMap((later, index) =>
     readings
-      .slice(0, place)
+      .slice(0, index)
       .filter(({ digest }) => digest !== later.digest)
       .map((earlier): Difference => ({ point, pair: [earlier, later] })),
   );

@@ -131,7 +131,7 @@ export class ShortLogs {
   /** One for each loss. The nodes that lacked entries at the same time share it. */
   anomalies(): Anomaly[] {
     const proven = this.standing().filter((each) => this.isProven(each));
-    const isNew = ({ had }: Setback, place: number) => had.timeUs >= (proven[place - 1]?.end.timeUs ?? 0);
+    const isNew = ({ had }: Setback, index: number) => had.timeUs >= (proven[index - 1]?.end.timeUs ?? 0);
     return proven.filter(isNew).map((each) => this.anomalyOf(each));
   }
 
@@ -153,7 +153,7 @@ export class ShortLogs {
     const endedUs = this.faults.endedUs(end.node) ?? end.timeUs;
     log.open = { had, sinceUs, endedUs, end };
     this.setbacks.push(log.open);
-    const spare = this.setbacks.findIndex(({ lacking }, place) => place >= KEPT / 2 && !lacking);
+    const spare = this.setbacks.findIndex(({ lacking }, index) => index >= KEPT / 2 && !lacking);
     if (this.setbacks.length > KEPT) this.setbacks.splice(spare, 1);
   }
 

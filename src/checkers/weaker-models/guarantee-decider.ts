@@ -48,7 +48,7 @@ function versionsOfKeys<State, Input, Output>(
   history: SessionHistory<Input, Output>,
 ): (Versions | Contradiction | undefined)[] {
   if (history.keys === 1) return [versionsOf(model, history)];
-  return byKey(history).map((places) => versionsOf(model, pick(history, places)));
+  return byKey(history).map((positions) => versionsOf(model, pick(history, positions)));
 }
 
 /**
@@ -73,12 +73,12 @@ export class GuaranteeDecider<State, Input, Output> {
   /** Decides by the versions, if they are known. @throws OutOfBudget if time runs out first */
   byVersions(deadline: Deadline): Decision | undefined {
     const { history, guarantee } = this;
-    const places = byKey(history, deadline.pulse);
+    const positions = byKey(history, deadline.pulse);
     const revealed: Versions[] = [];
     for (const [key, versions] of this.versions.entries()) {
       if (versions === undefined) continue;
       if ('because' in versions) {
-        const operations = versions.operations.map((op) => places[key]?.[op] as number);
+        const operations = versions.operations.map((op) => positions[key]?.[op] as number);
         return this.confirm({ verdict: 'violated', operations, because: versions.because }, deadline.pulse);
       }
       revealed.push(versions);
@@ -87,7 +87,7 @@ export class GuaranteeDecider<State, Input, Output> {
     const [only] = revealed;
     if (only && revealed.length === 1)
       return this.confirm(orderVersions(history, only, guarantee, deadline.pulse), deadline.pulse);
-    return this.confirm(interleave(history, places, revealed, deadline), deadline.pulse);
+    return this.confirm(interleave(history, positions, revealed, deadline), deadline.pulse);
   }
 
   /**

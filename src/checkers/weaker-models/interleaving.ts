@@ -24,11 +24,11 @@ const SLICE = 256;
  */
 export function interleave(
   history: SessionHistory,
-  places: readonly (readonly number[])[],
+  positions: readonly (readonly number[])[],
   versions: readonly Versions[],
   deadline: Deadline,
 ): Decision | undefined {
-  const seen = joinVersions(history, places, versions);
+  const seen = joinVersions(history, positions, versions);
   const pulse = () => {
     if (deadline.passed()) throw new OutOfTime();
   };
@@ -47,7 +47,7 @@ class OutOfTime extends Error {}
 
 function joinVersions(
   history: SessionHistory,
-  places: readonly (readonly number[])[],
+  positions: readonly (readonly number[])[],
   versions: readonly Versions[],
 ): SeenVersions {
   const of = new Int32Array(history.size).fill(UNSEEN);
@@ -56,7 +56,7 @@ function joinVersions(
   const previous: number[] = [];
   const initial: number[] = [];
   versions.forEach((own, key) => {
-    const mine = places[key] as readonly number[];
+    const mine = positions[key] as readonly number[];
     const offset = maker.length;
     initial.push(offset);
     for (let version = 0; version < own.count; version++) {

@@ -32,7 +32,7 @@ interface Key<State, Input, Output> {
   readonly name: string;
   readonly history: SessionHistory<Input, Output>;
   /** Indices of its operations in the history of all keys. */
-  readonly places: readonly number[];
+  readonly positions: readonly number[];
   readonly versions: Versions | Contradiction | undefined;
   /** One for each model. The first is sequential consistency. */
   readonly deciders: readonly GuaranteeDecider<State, Input, Output>[];
@@ -62,7 +62,7 @@ export class Judge<State, Input, Output> {
       return {
         name: sessions.keyNames[index] as string,
         history,
-        places: mine,
+        positions: mine,
         versions,
         deciders: GUARANTEES.map((guarantee) => new GuaranteeDecider(model, history, guarantee, [versions])),
       };
@@ -180,8 +180,8 @@ export class Judge<State, Input, Output> {
   private adoptCommonOrder(decision: Decision | undefined): void {
     if (decision?.verdict !== 'holds') return;
     const local = new Int32Array(this.all.size);
-    for (const { places } of this.keys) {
-      places.forEach((op, index) => {
+    for (const { positions } of this.keys) {
+      positions.forEach((op, index) => {
         local[op] = index;
       });
     }

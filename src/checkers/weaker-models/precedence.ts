@@ -140,9 +140,9 @@ export class Precedence {
   nextWrites(key: number, progress: Int32Array): number[] {
     const firsts: number[] = [];
     for (let chain = 0; chain < this.width; chain++) {
-      const places = this.writes[key * this.width + chain] as readonly number[];
-      const place = places[countBelow(places, progress[chain] as number)];
-      if (place !== undefined) firsts.push(this.at(chain, place));
+      const positions = this.writes[key * this.width + chain] as readonly number[];
+      const position = positions[countBelow(positions, progress[chain] as number)];
+      if (position !== undefined) firsts.push(this.at(chain, position));
     }
     return firsts.filter((op) => !firsts.some((other) => other !== op && this.comesBefore(other, op)));
   }
@@ -269,10 +269,10 @@ export class Precedence {
     const observed = makes ? (seen.previous[version] as number) : version;
     for (const chain of grown) {
       if (this.contradiction) return;
-      const places = this.writes[key * width + chain] as readonly number[];
-      const place = places[countBelow(places, this.needed(op, chain)) - 1];
-      if (place === undefined) continue;
-      const write = this.at(chain, place);
+      const positions = this.writes[key * width + chain] as readonly number[];
+      const position = positions[countBelow(positions, this.needed(op, chain)) - 1];
+      if (position === undefined) continue;
+      const write = this.at(chain, position);
       const written = seen.of[write] as number;
       if (observed >= 0 && written !== observed) {
         const maker = seen.maker[observed] as number;

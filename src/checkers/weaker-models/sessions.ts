@@ -146,12 +146,12 @@ export function pick<Input, Output>(
 
 /** The operations of each key. */
 export function byKey(history: SessionHistory, pulse: Pulse = unhurried): number[][] {
-  const places: number[][] = Array.from({ length: history.keys }, () => []);
+  const positions: number[][] = Array.from({ length: history.keys }, () => []);
   for (let op = 0; op < history.size; op++) {
     if ((op & LOOK) === 0) pulse();
-    (places[history.key[op] as number] as number[]).push(op);
+    (positions[history.key[op] as number] as number[]).push(op);
   }
-  return places;
+  return positions;
 }
 
 /** The operations for which each operation must wait, according to a guarantee. */

@@ -41,7 +41,7 @@ class Blocks {
   /** The block of each operation; −1 if it belongs to no version. */
   readonly of: Int32Array;
   /** The position of an operation in its block: a version's writer comes before its readers. */
-  readonly place: Int32Array;
+  readonly position: Int32Array;
   readonly versions: number[][] = [];
   private readonly readers: number[][];
 
@@ -64,7 +64,7 @@ class Blocks {
     }
     this.count = this.versions.length;
     this.of = new Int32Array(history.size).fill(-1);
-    this.place = new Int32Array(history.size);
+    this.position = new Int32Array(history.size);
     this.readers = Array.from({ length: source.count }, () => []);
     for (let op = 0; op < history.size; op++) {
       if ((op & LOOK) === 0) pulse();
@@ -72,7 +72,7 @@ class Blocks {
       if (version < 0) continue;
       this.of[op] = blockOf[version] as number;
       const makes = source.maker[version] === op;
-      this.place[op] = 2 * (position[version] as number) + (makes ? 0 : 1);
+      this.position[op] = 2 * (position[version] as number) + (makes ? 0 : 1);
       if (!makes) (this.readers[version] as number[]).push(op);
     }
   }
@@ -123,7 +123,7 @@ function goesBack(
     const kind = history.kind[op] as number;
     const slot = (history.process[op] as number) * blocks.count + block;
     const earlier = latest.get(slot);
-    const further = earlier !== undefined && (blocks.place[earlier] as number) > (blocks.place[op] as number);
+    const further = earlier !== undefined && (blocks.position[earlier] as number) > (blocks.position[op] as number);
     if (further && kind & after) return [earlier, op];
     if (kind & before && history.returned[op] === 1 && !further) latest.set(slot, op);
   }
@@ -233,13 +233,13 @@ class Emission {
   /** The last position before this one whose operation was not emitted yet; −1 if there is none. */
   private lastOpen(process: number, before: number): number {
     const open = this.open[process] as Int32Array;
-    let place = before;
-    while ((open[place] as number) !== place) {
-      const further = open[place] as number;
-      open[place] = open[further] as number;
-      place = further;
+    let position = before;
+    while ((open[position] as number) !== position) {
+      const further = open[position] as number;
+      open[position] = open[further] as number;
+      position = further;
     }
-    return place - 1;
+    return position - 1;
   }
 
   private emit(block: number): void {
@@ -286,7 +286,7 @@ function withMakers(operations: readonly number[], versions: Versions, blocks: B
   const range = new Map<number, { from: number; to: number }>();
   for (const op of operations) {
     const block = blocks.of[op] as number;
-    const position = (blocks.place[op] as number) >> 1;
+    const position = (blocks.position[op] as number) >> 1;
     const known = range.get(block);
     range.set(block, {
       from: Math.min(position, known?.from ?? position),

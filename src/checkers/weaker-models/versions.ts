@@ -321,9 +321,9 @@ function valueVersions(
       if (makersOfIt.length > 1) return undefined;
       const op = makersOfIt[0];
       if (op === undefined) return phantom(watcher, value, 'wrote');
-      const place = known.get(value);
-      if (place !== undefined) {
-        version = place;
+      const position = known.get(value);
+      if (position !== undefined) {
+        version = position;
         break;
       }
       const access = accesses[op] as Access;

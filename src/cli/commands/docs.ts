@@ -39,8 +39,8 @@ function requireTopics(topics: readonly Topic[], name: string): Topic[] {
 /** Names the source once after each series of topics from one file. */
 function render(topics: readonly Topic[]): string {
   return topics
-    .flatMap((topic, place) =>
-      topics[place + 1]?.source === topic.source ? [plain(topic)] : [plain(topic), `From ${pathOf(topic.source)}`],
+    .flatMap((topic, index) =>
+      topics[index + 1]?.source === topic.source ? [plain(topic)] : [plain(topic), `From ${pathOf(topic.source)}`],
     )
     .join('\n\n');
 }

@@ -9,7 +9,7 @@ export async function filesOrRuns(
 ): Promise<{ targets: string[]; unused: string[] }> {
   const targets = await Promise.all(names.map((name) => fileOrRun(name, command.getOptionValue('results'))));
   const isUnused =
-    command.getOptionValueSource('results') === 'cli' && targets.every((path, place) => path === names[place]);
+    command.getOptionValueSource('results') === 'cli' && targets.every((path, index) => path === names[index]);
   const because = 'you passed a path, and this flag only says where to look for a run id or latest';
   return { targets, unused: isUnused ? [notUsed('--results', because)] : [] };
 }

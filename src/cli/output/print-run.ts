@@ -45,8 +45,8 @@ function debugLines(record: RunRecord, results: string): string[] {
   const failures = new Map([told, ...findings].map(failureIn).map((failure) => [nameOf(failure), failure]));
   return [...failures.values()]
     .slice(0, 1 + MOST_OTHERS)
-    .map((failure, place) =>
-      debugLine(results, record.id, place === 0 && told.anomaly === main.anomaly ? undefined : failure),
+    .map((failure, index) =>
+      debugLine(results, record.id, index === 0 && told.anomaly === main.anomaly ? undefined : failure),
     );
 }
 

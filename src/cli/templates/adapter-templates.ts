@@ -65,14 +65,14 @@ export function composedSource(
   const fields = members.map((member) => fieldsOf(member, known, named, folder));
   const [common] = fields as [ReturnType<typeof fieldsOf>];
   const dataFolder = fields.find((each) => each.dataFolder)?.dataFolder;
-  const byNode = <Value>(valueFor: (member: Machine, place: number) => Value) =>
-    Object.fromEntries(members.map((member, place) => [member.id, valueFor(member, place)]));
-  const perNode = byNode(({ hostNames, startAndVolumes }, place) => {
+  const byNode = <Value>(valueFor: (member: Machine, index: number) => Value) =>
+    Object.fromEntries(members.map((member, index) => [member.id, valueFor(member, index)]));
+  const perNode = byNode(({ hostNames, startAndVolumes }, index) => {
     const differs = ([key, value]: [string, unknown]) =>
       literal(value, '') !== literal(Object({ ...common, dataFolder })[key], '');
     return {
       hostNames,
-      ...Object.fromEntries(Object.entries(fields[place] ?? {}).filter(differs)),
+      ...Object.fromEntries(Object.entries(fields[index] ?? {}).filter(differs)),
       ...startAndVolumes,
     };
   });

@@ -41,8 +41,8 @@ export function literal(value: unknown, indent: string, used = indent.length + 1
 /** Keeps `'--name', 'n1'` on one line. */
 function flagsWithValues(items: readonly string[]): string[] {
   const lines: string[] = [];
-  for (const [place, item] of items.entries()) {
-    const isValue = /^'-[^=]*$/.test(items[place - 1] ?? '') && !item.startsWith("'-");
+  for (const [index, item] of items.entries()) {
+    const isValue = /^'-[^=]*$/.test(items[index - 1] ?? '') && !item.startsWith("'-");
     lines.push(isValue ? `${lines.pop()}, ${item}` : item);
   }
   return lines;

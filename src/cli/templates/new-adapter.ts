@@ -40,9 +40,9 @@ export interface NewAdapter {
 export function newAdapter(name: string, flags: AdapterFlags, folder: string): NewAdapter {
   const adapter =
     flags.bin === undefined ? ofCompose(name, flags, folder) : ofProgram(name, flags.bin, folder, flags.byzantine);
-  const todos = adapter.source.split('\n').flatMap((line, place) => {
+  const todos = adapter.source.split('\n').flatMap((line, index) => {
     const text = line.trimStart();
-    return text.startsWith(TODO) ? [{ line: place + 1, text: text.slice(TODO.length) }] : [];
+    return text.startsWith(TODO) ? [{ line: index + 1, text: text.slice(TODO.length) }] : [];
   });
   return { ...adapter, todos };
 }

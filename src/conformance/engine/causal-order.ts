@@ -93,10 +93,10 @@ export class CausalOrder<Message extends Addressed> {
   /** Records a send, which unblocks the receipts of that message. */
   noteSent({ from, to }: Message, digest: number): void {
     if (!this.woken.includes(to)) this.woken.push(to);
-    const place = from * this.size + to;
-    let link = this.links[place] ?? { newer: new Set(), older: new Set() };
+    const index = from * this.size + to;
+    let link = this.links[index] ?? { newer: new Set(), older: new Set() };
     if (link.newer.size === RECENT && this.isLimited) link = { newer: new Set(), older: link.newer };
-    this.links[place] = link;
+    this.links[index] = link;
     link.newer.add(digest | 0);
   }
 }

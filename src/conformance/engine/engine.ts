@@ -239,7 +239,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   }
 
   numberOf(id: unknown): number {
-    return this.reader.placeOf(typeof id === 'number' ? String(id) : id);
+    return this.reader.nodeIndexOf(typeof id === 'number' ? String(id) : id);
   }
 
   knowsUnsent({ digest }: ReadEvent<Message>): boolean {

@@ -206,10 +206,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   shows<Name extends keyof Node & string>(variable: Name, value: Node[Name], rule?: string): void {
     const { expected } = this;
     if (this.state[variable] !== value) this.compare(variable, value, rule);
-    for (let place = expected.length - 1; place >= 0; place--) {
-      if (expected[place]?.variable !== variable) continue;
-      if (place === expected.length - 1) expected.pop();
-      else expected.splice(place, 1);
+    for (let index = expected.length - 1; index >= 0; index--) {
+      if (expected[index]?.variable !== variable) continue;
+      if (index === expected.length - 1) expected.pop();
+      else expected.splice(index, 1);
     }
   }
 

@@ -32,11 +32,11 @@ export class Outbox<Node, Message extends Addressed> {
    */
   take(message: Message): boolean {
     const list = this.byPeer[message.to] ?? [];
-    for (let place = list.length - 1; place >= 0; place--) {
-      const specified = (list[place] as Posted<Node, Message>).message;
+    for (let index = list.length - 1; index >= 0; index--) {
+      const specified = (list[index] as Posted<Node, Message>).message;
       if (specified !== message && !this.same(specified, message)) continue;
-      if (place === list.length - 1) list.pop();
-      else list.splice(place, 1);
+      if (index === list.length - 1) list.pop();
+      else list.splice(index, 1);
       return true;
     }
     return false;

@@ -29,10 +29,10 @@ export class Rules<Node, Message extends Addressed, Shared> {
     cutsAfter: readonly string[],
   ) {
     const { actions, handlers } = specification;
-    [...actions, ...handlers].forEach((given, place) => {
+    [...actions, ...handlers].forEach((given, index) => {
       const rule = inOneShape(given as CountedRule<Node, Message, Shared>['rule']);
       const firstFailed = firstFailedOf<Node>(rule.name, rule.guards);
-      const isHandler = place >= actions.length;
+      const isHandler = index >= actions.length;
       this.byName.set(rule.name, { rule, firstFailed, isHandler, cuts: cutsAfter.includes(rule.name), times: 0 });
     });
   }

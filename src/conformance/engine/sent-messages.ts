@@ -89,7 +89,7 @@ export class SentMessages<Message extends Addressed> {
   get chanceUnnoticed(): number {
     let squares = 0;
     this.flush();
-    for (let place = 0; place < WORDS; place += SAMPLED) squares += ones(this.words[place] as number) ** 2;
+    for (let index = 0; index < WORDS; index += SAMPLED) squares += ones(this.words[index] as number) ** 2;
     return (squares * SAMPLED) / 32 ** 2 / WORDS;
   }
 }

@@ -20,7 +20,7 @@ function evaluated<Value>(of: string, expression: string, functions: readonly un
   let make = compiled.get(code);
   if (make === undefined) {
     try {
-      make = new Function(...functions.map((_, place) => `f${place}`), code) as NonNullable<typeof make>;
+      make = new Function(...functions.map((_, index) => `f${index}`), code) as NonNullable<typeof make>;
     } catch {
       return undefined;
     }
@@ -35,7 +35,7 @@ export type FirstFailed<Node> = (node: Node, input: unknown, self: number) => Gu
 /** An unrolled `failedGuard` for these guards. */
 export function firstFailedOf<Node>(rule: string, guards: readonly Guard<Node, unknown>[]): FirstFailed<Node> {
   const looped: FirstFailed<Node> = (node, input, self) => failedGuard(guards, node, input, self);
-  const tests = guards.map((_, place) => `if (!f${place + 1}.holds(node, input, self)) return f${place + 1};`);
+  const tests = guards.map((_, index) => `if (!f${index + 1}.holds(node, input, self)) return f${index + 1};`);
   // If a guard throws, fall back to the plain loop (`f0`). It throws again, with an error that names the guard.
   const code = `(node, input, self) => { try { ${tests.join(' ')} } catch { return f0(node, input, self); } }`;
   return evaluated(`${rule}: ${guards.map(({ name }) => name)}`, code, [looped, ...guards]) ?? looped;
@@ -50,7 +50,7 @@ export function straightEffect<Effect extends Transition<never, never, never>['e
   effect: Effect,
 ): Effect {
   const parts = partsOf(effect);
-  const calls = parts.map((_, place) => `f${place}(node, input, step);`);
+  const calls = parts.map((_, index) => `f${index}(node, input, step);`);
   return parts.length === 1
     ? effect
     : (evaluated(rule, `(node, input, step) => { ${calls.join(' ')} }`, parts) ?? effect);
@@ -62,7 +62,7 @@ export type MayViolate<Node, Message> = (before: Node, after: Node, self: number
 export function mayViolateOf<Node, Message>(
   invariants: readonly StepInvariant<Node, Message>[],
 ): MayViolate<Node, Message> {
-  const tests = invariants.map((_, place) => `f${place}.violation(before, after, self, sent) !== undefined`);
+  const tests = invariants.map((_, index) => `f${index}.violation(before, after, self, sent) !== undefined`);
   const code = `(before, after, self, sent) => ${[...tests, 'false'].join(' || ')}`;
   return evaluated(`${invariants.map(({ name }) => name)}`, code, invariants) ?? (() => true);
 }

@@ -151,7 +151,7 @@ function isNew<Candidate>(
   const earlier = seen.get(key) ?? [];
   const isSame = (others: readonly Candidate[]) =>
     others.length === candidates.length &&
-    others.every((other, place) => identity.isSame(other, candidates[place] as Candidate));
+    others.every((other, index) => identity.isSame(other, candidates[index] as Candidate));
   if (earlier.some(isSame)) return false;
   seen.set(key, [...earlier, candidates]);
   return true;

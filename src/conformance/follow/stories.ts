@@ -91,7 +91,7 @@ export function stepInWords({ event, action, args, picks }: ToldStep): string {
 /** An anomaly of a specification's check, with long lines shortened for the terminal. */
 export function anomalyOf(kind: string, title: string, story: readonly string[]): Anomaly {
   const brief = story.map((line) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line));
-  return { kind, title, story, ...(brief.some((line, place) => line !== story[place]) && { brief }), operations: [] };
+  return { kind, title, story, ...(brief.some((line, index) => line !== story[index]) && { brief }), operations: [] };
 }
 
 export function stateLines(heading: string, state: ToldState): string[] {
@@ -102,8 +102,8 @@ export function pathLines({ steps, earlier }: ToldPath): string[] {
   if (steps.length === 0) return [];
   return [
     earlier > 0 ? `The last ${steps.length} of ${grouped(earlier + steps.length)} steps:` : 'The steps:',
-    ...steps.flatMap(({ text, changes }, place) => [
-      `  ${earlier + place + 1}. ${text}`,
+    ...steps.flatMap(({ text, changes }, index) => [
+      `  ${earlier + index + 1}. ${text}`,
       ...changes.map((change) => `       ${change}`),
     ]),
   ];
@@ -232,8 +232,8 @@ export class Stories {
     switch (failure.kind) {
       case 'guard': {
         const values = whereApart(failure.operands.map(([, value]) => value));
-        const operands = failure.operands.flatMap(([text, value], place) =>
-          text === value ? [] : [`${text} is ${values[place]}`],
+        const operands = failure.operands.flatMap(([text, value], index) =>
+          text === value ? [] : [`${text} is ${values[index]}`],
         );
         return `${guard} ${failure.quote} is false${where}${operands.length > 0 ? `: ${operands.join(', and ')}` : ''}.`;
       }

@@ -54,7 +54,7 @@ export async function checkFiles(
   judge: Judge,
 ): Promise<CheckedFiles> {
   const names = targets.map((target) => recordedFile(isFolder(target) ? join(target, TRACE_FILE) : target));
-  const twice = names.find((file, place) => names.findIndex((other) => resolve(other) === resolve(file)) < place);
+  const twice = names.find((file, index) => names.findIndex((other) => resolve(other) === resolve(file)) < index);
   if (twice !== undefined) throw new AssayError('bad-argument', `${twice} is named twice`, 'Name each file once.');
   const notes: string[] = [];
   const files: TraceFile[] = [];

@@ -21,26 +21,26 @@ export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Che
   const groups = new Map<GroupId, readonly Checker[]>();
   /** All checkers get the same events, so cache the latest one to unpack it only once. */
   let latest: { readonly event: TraceEvent; readonly unpacked: TraceEvent } | undefined;
-  return kinds.map(({ name, ifValid }, place) => ({
+  return kinds.map(({ name, ifValid }, position) => ({
     name,
     reads: 'trace',
     class: 'safety',
     isSafety: true,
-    hasViolation: () => [...groups.values()].some((checkers) => checkers[place]?.hasViolation?.()),
+    hasViolation: () => [...groups.values()].some((checkers) => checkers[position]?.hasViolation?.()),
     observe(event) {
       if (event.kind !== 'trace' || event.name !== 'GroupStep') return;
       const { kind, timeUs, node, group, step } = event;
       if (latest?.event !== event) latest = { event, unpacked: { kind, timeUs, node, ...step } };
       if (!groups.has(group)) groups.set(group, create());
-      groups.get(group)?.[place]?.observe(latest.unpacked);
+      groups.get(group)?.[position]?.observe(latest.unpacked);
     },
     afterFault(event) {
-      for (const checkers of groups.values()) checkers[place]?.afterFault?.(event);
+      for (const checkers of groups.values()) checkers[position]?.afterFault?.(event);
     },
     async conclude(budgetMs) {
       const results: (readonly [GroupId, CheckResult])[] = [];
       for (const [group, checkers] of groups)
-        results.push([group, await (checkers[place] as Checker).conclude(budgetMs)]);
+        results.push([group, await (checkers[position] as Checker).conclude(budgetMs)]);
       return { ...together(name, ifValid, results), ...markedIn(results.map(([, result]) => result)) };
     },
   }));

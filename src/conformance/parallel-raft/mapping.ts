@@ -100,12 +100,12 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       node.shows('mergeTerm', term, 'HandleSendLog');
       if (snapshot) node.shows('snapshotIndex', snapshot.index, 'HandleSendLog');
       const due = entriesAfter(node.state, from - 1);
-      const place = [...entries, undefined].findIndex((entry, at) => !sameEntry(entry, due[at]));
-      if (place < 0) return;
-      const where = `at index ${(due[place] ?? entries[place])?.index}`;
+      const position = [...entries, undefined].findIndex((entry, at) => !sameEntry(entry, due[at]));
+      if (position < 0) return;
+      const where = `at index ${(due[position] ?? entries[position])?.index}`;
       node.refuse(
         'HandleSendLog',
-        `to have ${entryName(due[place])} ${where}, as its leader does, not ${entryName(entries[place])}`,
+        `to have ${entryName(due[position])} ${where}, as its leader does, not ${entryName(entries[position])}`,
       );
     },
     AcceptEntries(node, { entries }) {

@@ -57,12 +57,14 @@ export class CheckpointVotes {
   }
 
   /** Records a relayed proof. Returns whether it has a quorum for this checkpoint; if not, it proves nothing. */
-  addRelayed(reader: Pick<PbftReader, 'sequence' | 'digest' | 'message' | 'placeOf'>): boolean {
+  addRelayed(reader: Pick<PbftReader, 'sequence' | 'digest' | 'message' | 'nodeIndexOf'>): boolean {
     const { sequence, digest, message } = reader;
     const matching = (readStateProof(message) ?? []).filter(
       (vote) => vote.sequence === sequence && vote.digest === digest,
     );
-    const authors = new Set(matching.map(({ replica }) => reader.placeOf(replica)).filter((place) => place >= 0));
+    const authors = new Set(
+      matching.map(({ replica }) => reader.nodeIndexOf(replica)).filter((nodeIndex) => nodeIndex >= 0),
+    );
     for (const author of authors) this.add(sequence, digest, author, false);
     if (authors.size < this.quorum) return false;
     this.proved = Math.max(this.proved, sequence);

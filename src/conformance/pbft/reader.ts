@@ -29,7 +29,7 @@ export class PbftReader extends TraceReader {
       typeof message === 'object' && message !== null ? message : NOTHING;
     this.message = message;
     this.type = typeof type === 'string' ? type : '';
-    this.author = replica === peer ? this.peer : this.placeOf(replica);
+    this.author = replica === peer ? this.peer : this.nodeIndexOf(replica);
     this.view = typeof view === 'number' ? view : NONE;
     this.sequence = typeof sequence === 'number' ? sequence : NONE;
     this.digest = typeof digest === 'string' ? digest : '';

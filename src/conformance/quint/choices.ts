@@ -111,7 +111,7 @@ export class Choices {
     // Compare the names too: instances of one module share their definitions, and differ only in their names.
     if (!isSameName(call.name, name) && !isSameName(name, call.name)) return;
     const given = args();
-    this.madeCall ||= call.args.every((arg, place) => arg.equals(given[place]));
+    this.madeCall ||= call.args.every((arg, index) => arg.equals(given[index]));
   }
 
   /**

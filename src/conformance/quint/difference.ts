@@ -48,10 +48,10 @@ function ofSets(path: string, ones: readonly QuintEx[], others: readonly QuintEx
 /** The parts of a record, a map, a list or a tuple, by their selectors in a path. */
 function partsOf({ opcode, args }: Extract<QuintEx, { kind: 'app' }>): Map<string, QuintEx | undefined> {
   return new Map(
-    args.flatMap((arg, place): [string, QuintEx | undefined][] => {
-      if (opcode === 'Rec') return place % 2 === 0 && arg.kind === 'str' ? [[`.${arg.value}`, args[place + 1]]] : [];
+    args.flatMap((arg, index): [string, QuintEx | undefined][] => {
+      if (opcode === 'Rec') return index % 2 === 0 && arg.kind === 'str' ? [[`.${arg.value}`, args[index + 1]]] : [];
       if (opcode === 'Map') return arg.kind === 'app' ? [[`[${textOf(arg.args[0] as QuintEx)}]`, arg.args[1]]] : [];
-      return opcode === 'List' || opcode === 'Tup' ? [[`[${place}]`, arg]] : [];
+      return opcode === 'List' || opcode === 'Tup' ? [[`[${index}]`, arg]] : [];
     }),
   );
 }

@@ -74,12 +74,12 @@ export class Evaluator {
     const sorted = [...vars].sort(([, one], [, other]) => (one.name < other.name ? -1 : 1));
     // Extract the definition ids. Each key is the id of the variable's definition, followed by `#` and its instances.
     const ids = sorted.map(([key]) => BigInt(key.split('#')[0] as string));
-    this.registers = sorted.map(([key, now], place) => ({
-      id: ids[place] as bigint,
+    this.registers = sorted.map(([key, now], index) => ({
+      id: ids[index] as bigint,
       now,
       next: nextVars.get(key) as Register,
     }));
-    this.variables = sorted.map(([, { name }], place) => ({ name, type: specification.typeOf(ids[place] as bigint) }));
+    this.variables = sorted.map(([, { name }], index) => ({ name, type: specification.typeOf(ids[index] as bigint) }));
   }
 
   /** Evaluates an action once for each combination of its choices. A `nondet` may have at most `most` options. */
@@ -114,8 +114,8 @@ export class Evaluator {
   }
 
   private enter(state: State): void {
-    for (const [place, value] of state.entries()) {
-      (this.registers[place] as { now: Register }).now.value = this.yes.map(() => value);
+    for (const [index, value] of state.entries()) {
+      (this.registers[index] as { now: Register }).now.value = this.yes.map(() => value);
     }
     for (const cached of this.builder.varStorage.cachesToClear) cached.value = undefined;
   }
@@ -211,7 +211,7 @@ export class Evaluator {
       set(context).chain((elements) => {
         const { call, after } = this.choices.guide;
         const argument = this.syntax.argumentFor(opdef.id, this.requiredCalls(expr));
-        const implied = [call?.args[argument ?? -1], ...assigned.map((id) => after?.[this.placeOf(id) ?? -1])];
+        const implied = [call?.args[argument ?? -1], ...assigned.map((id) => after?.[this.indexOf(id) ?? -1])];
         const value = this.choices.pick(
           opdef,
           from.id,
@@ -247,9 +247,9 @@ export class Evaluator {
   }
 
   /** A variable's index in a state; undefined if several instances have the variable. */
-  private placeOf(id: bigint): number | undefined {
-    const place = this.registers.findIndex((register) => register.id === id);
-    return place >= 0 && place === this.registers.findLastIndex((register) => register.id === id) ? place : undefined;
+  private indexOf(id: bigint): number | undefined {
+    const index = this.registers.findIndex((register) => register.id === id);
+    return index >= 0 && index === this.registers.findLastIndex((register) => register.id === id) ? index : undefined;
   }
 }
 

@@ -134,8 +134,8 @@ export class Follower {
   ): Found | undefined {
     const { maxStates } = this.rules;
     const after = this.evaluator.variables.map(
-      (_, place) =>
-        step.observed.find(({ variable, selectors }) => variable === place && selectors.length === 0)?.value,
+      (_, index) =>
+        step.observed.find(({ variable, selectors }) => variable === index && selectors.length === 0)?.value,
     );
     // If the event gives the values of all variables, stop at the first combination of choices that yields them: any
     // other would lead to the same state.
@@ -153,7 +153,7 @@ export class Follower {
           const unassigned = outcome.after.indexOf(undefined);
           if (unassigned >= 0 && mustBeWhole) return undefined;
           if (unassigned >= 0 && before.length > 0) this.partialActions.add(call.name);
-          const state = outcome.after.map((value, place) => value ?? (before[place] as Value));
+          const state = outcome.after.map((value, index) => value ?? (before[index] as Value));
           reason =
             unassigned >= 0 && before.length === 0
               ? { kind: 'unassigned', variable: unassigned, before }
@@ -221,7 +221,7 @@ type Found = readonly Candidate[] | Stop;
 /** Candidates with distinct states. */
 class Candidates {
   readonly all: Candidate[] = [];
-  private readonly places = new Map<number, number[]>();
+  private readonly indexes = new Map<number, number[]>();
 
   add(candidate: Candidate): void {
     // Skip hashing for the first candidate, because most steps have only one result.
@@ -229,14 +229,14 @@ class Candidates {
       this.all.push(candidate);
       return;
     }
-    if (this.places.size === 0) this.places.set(hashOf((this.all[0] as Candidate).state), [0]);
+    if (this.indexes.size === 0) this.indexes.set(hashOf((this.all[0] as Candidate).state), [0]);
     const hash = hashOf(candidate.state);
-    const places = this.places.get(hash) ?? [];
-    const place = places.find((each) => isSameState((this.all[each] as Candidate).state, candidate.state));
-    if (place === undefined) this.places.set(hash, [...places, this.all.push(candidate) - 1]);
+    const indexes = this.indexes.get(hash) ?? [];
+    const index = indexes.find((each) => isSameState((this.all[each] as Candidate).state, candidate.state));
+    if (index === undefined) this.indexes.set(hash, [...indexes, this.all.push(candidate) - 1]);
     else {
-      const { state, isClean, violation = candidate.violation } = this.all[place] as Candidate;
-      this.all[place] = { state, isClean: isClean || candidate.isClean, violation };
+      const { state, isClean, violation = candidate.violation } = this.all[index] as Candidate;
+      this.all[index] = { state, isClean: isClean || candidate.isClean, violation };
     }
   }
 }

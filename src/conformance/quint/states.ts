@@ -26,7 +26,7 @@ const LIST_END = 32;
 const known = new WeakMap<object, number>();
 
 export function isSameState(one: State, other: State): boolean {
-  return one.every((value, place) => value === other[place] || value.equals(other[place]));
+  return one.every((value, index) => value === other[index] || value.equals(other[index]));
 }
 
 /**

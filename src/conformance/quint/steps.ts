@@ -103,9 +103,9 @@ export class Steps {
       throw new AssayError('bad-file', `${action} takes ${takes}, but the event has ${has}`, wayOut);
     }
     const type = this.specification.typeOf(definition.id);
-    return names.map((name, place) => {
-      const json = byName ? byName[name] : (args as unknown[])[place];
-      const parameter = type.kind === 'oper' ? (type.args[place] as QuintType) : type;
+    return names.map((name, index) => {
+      const json = byName ? byName[name] : (args as unknown[])[index];
+      const parameter = type.kind === 'oper' ? (type.args[index] as QuintType) : type;
       return this.values.from(json, parameter, `the argument ${name}`);
     });
   }

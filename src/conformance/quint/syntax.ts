@@ -56,10 +56,10 @@ export class Syntax {
    * position.
    */
   argumentFor(pick: bigint, calls: readonly QuintEx[]): number | undefined {
-    const [place = -1, ...others] = calls.map((call) =>
+    const [index = -1, ...others] = calls.map((call) =>
       call.kind === 'app' ? call.args.findIndex(({ id }) => this.table.get(id)?.id === pick) : -1,
     );
-    return place >= 0 && others.every((other) => other === place) ? place : undefined;
+    return index >= 0 && others.every((other) => other === index) ? index : undefined;
   }
 
   private partsOf(ex: QuintEx): QuintEx[] {

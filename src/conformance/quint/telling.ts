@@ -82,6 +82,6 @@ export class Telling {
   }
 
   private state(state: State): ToldState {
-    return state.map((value, place) => [this.variables[place] as string, this.values.show(value)]);
+    return state.map((value, index) => [this.variables[index] as string, this.values.show(value)]);
   }
 }

@@ -34,7 +34,7 @@ export class Values {
       throw new Misfit(`${at} must be ${expected}, but is ${found}`);
     };
     const each = (items: readonly unknown[], type: QuintType) =>
-      items.map((item, place) => this.from(item, type, `${at}[${place}]`));
+      items.map((item, index) => this.from(item, type, `${at}[${index}]`));
     switch (type.kind) {
       case 'bool':
         return typeof json === 'boolean' ? make.mkBool(json) : fail('true or false');
@@ -52,7 +52,7 @@ export class Values {
         const fits = items !== undefined && (isOpen ? items.length >= fields.size : items.length === fields.size);
         if (!fits) return fail(`a tuple, written as an array of length ${fields.size}`);
         return make.mkTuple(
-          items.map((item, place) => this.from(item, fields.get(`${place}`) ?? ANY, `${at}[${place}]`)),
+          items.map((item, index) => this.from(item, fields.get(`${index}`) ?? ANY, `${at}[${index}]`)),
         );
       }
       case 'fun': {
@@ -117,7 +117,7 @@ export class Values {
     const alias = id === undefined ? undefined : this.specification.table.get(id);
     if (alias?.kind !== 'typedef' || alias.type === undefined) return ANY;
     const given = type.kind === 'app' ? type.args : [];
-    return this.resolved(substituted(alias.type, new Map(alias.params?.map((name, place) => [name, given[place]]))));
+    return this.resolved(substituted(alias.type, new Map(alias.params?.map((name, index) => [name, given[index]]))));
   }
 
   /** The value as Quint prints it. Equal values give equal strings. */
@@ -210,14 +210,14 @@ export function textOf(ex: QuintEx): string {
     return `Map(${pairs.sort().join(', ')})`;
   }
   const parts = ex.args.map(textOf);
-  const unquoted = (place: number) => parts[place]?.slice(1, -1);
+  const unquoted = (index: number) => parts[index]?.slice(1, -1);
   switch (ex.opcode) {
     case 'List':
       return `[${parts.join(', ')}]`;
     case 'Tup':
       return `(${parts.join(', ')})`;
     case 'Rec':
-      return `{ ${parts.flatMap((part, place) => (place % 2 ? [`${unquoted(place - 1)}: ${part}`] : [])).join(', ')} }`;
+      return `{ ${parts.flatMap((part, index) => (index % 2 ? [`${unquoted(index - 1)}: ${part}`] : [])).join(', ')} }`;
     case 'variant':
       return parts[1] === '()' ? `${unquoted(0)}` : `${unquoted(0)}(${parts[1]})`;
     default:

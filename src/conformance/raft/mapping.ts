@@ -119,8 +119,8 @@ export function raftMapping(
         return;
       }
       if (entries.length === 0) appendsNothing(node, event);
-      entries.forEach((entry, place) => {
-        input(node, event, actionOfEntry(node.state, entry), { index: event.from + place, entry });
+      entries.forEach((entry, position) => {
+        input(node, event, actionOfEntry(node.state, entry), { index: event.from + position, entry });
       });
     },
     Durable(node, { term, votedFor, lastIndex: written }) {

@@ -54,13 +54,13 @@ export class Translation {
   completed(from: number, entries: readonly Entry[]): readonly Entry[] {
     const { changes } = this;
     let result = entries;
-    for (let place = 0; place < entries.length; place++) {
-      const entry = entries[place] as Entry;
+    for (let position = 0; position < entries.length; position++) {
+      const entry = entries[position] as Entry;
       if (entry.configuration === undefined && changes.size === 0) continue;
-      const atIndex = changes.get(from + place);
+      const atIndex = changes.get(from + position);
       const known = atIndex?.find(({ term, value }) => term === entry.term && value === entry.value);
-      if (entry.configuration === undefined) result = known ? result.with(place, known) : result;
-      else if (known === undefined) changes.set(from + place, [...(atIndex ?? []), entry]);
+      if (entry.configuration === undefined) result = known ? result.with(position, known) : result;
+      else if (known === undefined) changes.set(from + position, [...(atIndex ?? []), entry]);
     }
     return result;
   }

@@ -5,22 +5,22 @@ import { majority, type NodeId } from '../../core/kernel/ids.js';
  * A predicate over nodes, by their index in the cluster: for example, whether a node has granted its vote or
  * acknowledged an entry.
  */
-type Has = (place: number) => boolean;
+type Has = (nodeIndex: number) => boolean;
 
 /** Creates the {@link Voters} for each configuration of one cluster. */
 export class Configurations {
-  private readonly places: ReadonlyMap<NodeId, number>;
+  private readonly nodeIndexes: ReadonlyMap<NodeId, number>;
   /** Before the first change, all nodes vote. */
   readonly initial: Voters;
 
   constructor(nodes: readonly NodeId[]) {
-    this.places = new Map(nodes.map((id, place) => [id, place]));
-    this.initial = new Voters({ voters: nodes }, this.places, true);
+    this.nodeIndexes = new Map(nodes.map((id, nodeIndex) => [id, nodeIndex]));
+    this.initial = new Voters({ voters: nodes }, this.nodeIndexes, true);
   }
 
   /** The voters of a configuration that a trace records; undefined stands for the initial one. */
   of(configuration: Configuration | undefined): Voters {
-    return configuration === undefined ? this.initial : new Voters(configuration, this.places, false);
+    return configuration === undefined ? this.initial : new Voters(configuration, this.nodeIndexes, false);
   }
 }
 
@@ -28,7 +28,7 @@ export class Configurations {
 interface List {
   readonly ids: readonly NodeId[];
   /** The voters' indexes in the cluster; -1 for a voter that is not in the cluster. */
-  readonly places: readonly number[];
+  readonly nodeIndexes: readonly number[];
   readonly majority: number;
 }
 
@@ -41,13 +41,13 @@ export class Voters {
 
   constructor(
     readonly configuration: Configuration,
-    places: ReadonlyMap<NodeId, number>,
+    nodeIndexes: ReadonlyMap<NodeId, number>,
     private readonly isInitial: boolean,
   ) {
     const { voters, next } = configuration;
     this.lists = (next === undefined ? [voters] : [voters, next]).map((ids) => ({
       ids,
-      places: ids.map((id) => places.get(id) ?? -1),
+      nodeIndexes: ids.map((id) => nodeIndexes.get(id) ?? -1),
       majority: majority(ids.length),
     }));
   }
@@ -93,7 +93,8 @@ export class Voters {
   /** Number of voters for which `has` is true. */
   count(has: Has): number {
     const counted = new Set<number>();
-    for (const { places } of this.lists) for (const place of places) if (has(place)) counted.add(place);
+    for (const { nodeIndexes } of this.lists)
+      for (const nodeIndex of nodeIndexes) if (has(nodeIndex)) counted.add(nodeIndex);
     return counted.size;
   }
 
@@ -134,9 +135,9 @@ function inWords(what: string, ids: readonly NodeId[]): string {
   return `the ${what}${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`;
 }
 
-function countOf({ places }: List, has: Has): number {
+function countOf({ nodeIndexes }: List, has: Has): number {
   let count = 0;
-  for (const place of places) if (has(place)) count++;
+  for (const nodeIndex of nodeIndexes) if (has(nodeIndex)) count++;
   return count;
 }
 

@@ -126,7 +126,7 @@ async function counterexampleOf(
   const invariants = options.invariants ?? (is(error, 'invariant') ? undefined : []);
   const story =
     (await retold(bridge, new Model(model.sources, { ...options, invariants }, 'follow'), states)) ??
-    states.flatMap((state, place) => [`State ${place + 1}:`, ...state.split('\n').map((line) => `  ${line}`)]);
+    states.flatMap((state, index) => [`State ${index + 1}:`, ...state.split('\n').map((line) => `  ${line}`)]);
   const loop = Number(/^\d+/.exec(output.first('backToState')?.text ?? '')?.[0]);
   const forever = [
     ...(loop
@@ -156,7 +156,7 @@ async function retold(bridge: Bridge, model: Model, printed: readonly string[]):
   if (states.length === 0 || states.includes(undefined)) return undefined;
   const description = await load(bridge, model);
   const { name: module, init = 'Init', step = description.next ?? 'Next' } = model;
-  const events = states.map((state, place) => ({ action: place === 0 ? init : step, state, place: `state ${place}` }));
+  const events = states.map((state, index) => ({ action: index === 0 ? init : step, state, place: `state ${index}` }));
   const followed = await new Checker(bridge, model, description, [events], {}).follow(true, states.length);
   const telling = new Telling(model);
   const words = (_: number, call = step) => call;

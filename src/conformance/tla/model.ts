@@ -158,7 +158,10 @@ function sectionsOf(configuration: string): Section[] {
   const text = withoutComments(configuration);
   const found = [...text.matchAll(SECTION)].flatMap(({ 1: keyword, index }) => (keyword ? { keyword, index } : []));
   const starts = [{ keyword: '', index: 0 }, ...found];
-  return starts.map(({ keyword, index }, place) => ({ keyword, text: text.slice(index, starts[place + 1]?.index) }));
+  return starts.map(({ keyword, index }, position) => ({
+    keyword,
+    text: text.slice(index, starts[position + 1]?.index),
+  }));
 }
 
 /** Splits a section of constants. An assignment ends where the next begins, so its value may be any expression. */
@@ -168,8 +171,8 @@ function assignmentsOf(section: string): Assignment[] {
     depth += Number(/^([[({]|<<)$/.test(token)) - Number(/^([\])}]|>>)$/.test(token));
     return name !== undefined && depth === 0;
   });
-  return starts.map(({ 0: head, 1: name = '', 2: sign, index: start }, place) => {
-    const end = starts[place + 1]?.index ?? section.length;
+  return starts.map(({ 0: head, 1: name = '', 2: sign, index: start }, index) => {
+    const end = starts[index + 1]?.index ?? section.length;
     const value = section.slice(start + head.length, end).replace(/^\s*\[\s*\w+\s*\](?=\s*\S)/, '');
     return { name, start, end, value: sign === '=' ? value.trim() : undefined };
   });
@@ -183,10 +186,10 @@ function withoutConstant(section: string, name: string): string {
 
 /** The first value in the sections of a configuration that TLC cannot read there. */
 function expressionIn(sections: readonly string[]): Model['expression'] {
-  for (const [place, section] of sections.entries()) {
+  for (const [index, section] of sections.entries()) {
     for (const { name, start, value } of /^CONSTANT/.test(section) ? assignmentsOf(section) : []) {
       if (value === undefined || (PLAIN_VALUE.test(value) && tooLargeIn(value) === undefined)) continue;
-      const before = sections.slice(0, place).join('') + section.slice(0, start);
+      const before = sections.slice(0, index).join('') + section.slice(0, start);
       if (value !== '') return { name, value: value.replace(/\s+/g, ' '), line: lineAt(before, before.length) };
     }
   }

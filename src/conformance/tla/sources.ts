@@ -82,8 +82,8 @@ export class Sources {
   /** The source of an expression, on one line. */
   textOf({ module, span: [firstLine, firstColumn, lastLine, lastColumn] }: Location): string {
     const lines = (this.texts.get(module) ?? '').split('\n').slice(firstLine - 1, lastLine);
-    const parts = lines.map((line, place) =>
-      expanded(line).slice(place === 0 ? firstColumn - 1 : 0, place === lines.length - 1 ? lastColumn : undefined),
+    const parts = lines.map((line, index) =>
+      expanded(line).slice(index === 0 ? firstColumn - 1 : 0, index === lines.length - 1 ? lastColumn : undefined),
     );
     const text = parts.join(' ').replace(/\s+/g, ' ').trim();
     return text === '' || text.length > LONGEST_QUOTE ? `${text.slice(0, LONGEST_QUOTE)}…` : text;

@@ -40,9 +40,9 @@ export class Steps {
     const [init = { action: this.names.init, place: start }] = inits;
     const first = this.added(init, { action: [], args: {}, picks: {}, observed });
     const others = files.map((events) =>
-      events.flatMap((event, place) => {
+      events.flatMap((event, index) => {
         if (!this.isInit(event)) return this.at(event, () => this.of(event));
-        if (place > 0) throw lateInit(event);
+        if (index > 0) throw lateInit(event);
         return [];
       }),
     );
@@ -68,7 +68,7 @@ export class Steps {
     return {
       event,
       action: event.action,
-      args: (parameters ?? []).map((_, place) => (place in request.args ? JSON.stringify(request.args[place]) : '_')),
+      args: (parameters ?? []).map((_, index) => (index in request.args ? JSON.stringify(request.args[index]) : '_')),
       picks: Object.entries(request.picks).map(([name, json]) => [name, JSON.stringify(json)]),
     };
   }
@@ -125,7 +125,7 @@ export class Steps {
   }
 }
 
-/** The arguments by their places. An event may leave out all, or some if it names them. */
+/** The arguments by their positions. An event may leave out all, or some if it names them. */
 function argumentsOf({ action, args }: ActionEvent, parameters: readonly string[]): StepRequest['args'] {
   const given = Object.entries(args ?? []);
   const isList = Array.isArray(args);

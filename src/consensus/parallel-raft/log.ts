@@ -39,10 +39,10 @@ export class SparseLog {
   }
 
   put(entry: PlacedEntry): void {
-    const place = entry.index - this.compactedIndex - 1;
-    invariant(place >= 0, () => `entry ${entry.index} is before the log, which begins after ${this.compactedIndex}`);
-    while (this.slots.length < place) this.slots.push(undefined);
-    this.slots[place] = entry;
+    const position = entry.index - this.compactedIndex - 1;
+    invariant(position >= 0, () => `entry ${entry.index} is before the log, which begins after ${this.compactedIndex}`);
+    while (this.slots.length < position) this.slots.push(undefined);
+    this.slots[position] = entry;
     this.held.add(entry.index);
   }
 

@@ -21,5 +21,8 @@ export function mergedLog(from: number, term: number, logs: readonly (readonly P
       if (entry.index > last) last = entry.index;
     }
   }
-  return Array.from({ length: last + 2 - from }, (_, place) => found.get(from + place) ?? noOp(from + place, term));
+  return Array.from(
+    { length: last + 2 - from },
+    (_, position) => found.get(from + position) ?? noOp(from + position, term),
+  );
 }

@@ -33,7 +33,7 @@ function jsonOf(value: unknown, path: string, holders: readonly unknown[]): Valu
   if (typeof value === 'number' && Number.isFinite(value)) return value === 0 ? 0 : value;
   if (holders.includes(value)) throw notJson('a cycle', path);
   const within = [...holders, value];
-  if (Array.isArray(value)) return Array.from(value, (item, place) => jsonOf(item, `${path}[${place}]`, within));
+  if (Array.isArray(value)) return Array.from(value, (item, index) => jsonOf(item, `${path}[${index}]`, within));
   if (!isPlainObject(value)) throw notJson(nameOf(value), path);
   const given = Object.entries(value).filter(([, field]) => field !== undefined);
   return Object.fromEntries(given.map(([name, field]) => [name, jsonOf(field, `${path}.${name}`, within)]));

@@ -116,8 +116,8 @@ function writeObject(object: Readonly<Record<string, unknown>>, start: number, d
  * room for it.
  */
 function fieldAfter({ next }: Field, name: string): Field | undefined {
-  for (let place = 0; place < next.length; place++) {
-    const field = next[place] as Field;
+  for (let index = 0; index < next.length; index++) {
+    const field = next[index] as Field;
     if (field.name === name) return field;
   }
   if (fields === MOST_FIELDS || next.length === MOST_NEXT || name.length > LONGEST_NAME) return undefined;

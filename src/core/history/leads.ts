@@ -24,5 +24,5 @@ export function leadersIn(statuses: ReadonlyMap<NodeId, NodeStatus>, traitors: R
   }
   return leaders
     .sort((left, right) => (right.term ?? 0) - (left.term ?? 0))
-    .filter(({ node }, place, all) => all.findIndex((each) => each.node === node) === place);
+    .filter(({ node }, index, all) => all.findIndex((each) => each.node === node) === index);
 }

@@ -94,5 +94,5 @@ function sidesOf(chain: Chain, twins: readonly Span[], nodes: readonly NodeId[])
     const isRestart = chain.some((period) => period.restartsTwin && period.fromUs === fromUs);
     if (isRestart || !isSame) changes.push({ fromUs, withTwin, withOriginal, isRestart });
   }
-  return changes.map((change, place) => ({ ...change, toUs: changes[place + 1]?.fromUs ?? life.toUs }));
+  return changes.map((change, index) => ({ ...change, toUs: changes[index + 1]?.fromUs ?? life.toUs }));
 }

@@ -136,9 +136,9 @@ export function tellLogLine(line: string, most = LONGEST_QUOTE): string {
   );
   let { length } = said;
   // The first one is cut if need be, so that a long error is not lost.
-  const fitting = ranked.filter(({ text }, place) => {
+  const fitting = ranked.filter(({ text }, index) => {
     length += 1 + text.length;
-    return length <= most || place === 0;
+    return length <= most || index === 0;
   });
   const kept = pairs.filter((pair) => fitting.includes(pair)).map(({ text }) => text);
   const text = [said, ...kept].join(' ').trim();

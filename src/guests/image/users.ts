@@ -18,7 +18,7 @@ export function usersOf(folder: string): Record<string, string> {
       .split('\n')
       .map((line) => line.split(':'))
       .filter(([name, , id]) => id !== undefined && name !== 'root')
-      .map((fields) => `${fields.map((field, place) => (idFields.includes(place) ? ID : field)).join(':')}\n`);
+      .map((fields) => `${fields.map((field, index) => (idFields.includes(index) ? ID : field)).join(':')}\n`);
     return OWN_USERS[path] + theirs.join('');
   };
   return { '/etc/passwd': withTheirs('/etc/passwd', [2, 3]), '/etc/group': withTheirs('/etc/group', [2]) };

@@ -120,9 +120,9 @@ export function renderAbridgedStory(story: readonly string[], columns = 100): st
   const steps = numbered(story, columns);
   if (steps.length <= LONG_STORY.steps) return steps.join('\n');
   const { first, last, losses } = LONG_STORY;
-  const lossy = [...story.keys()].filter((place) => tellsLoss(story[place] ?? '')).slice(-losses);
-  const isShown = (place: number) => place < first || place >= steps.length - last || lossy.includes(place);
-  return stretches(story.keys(), (before, place) => !isShown(before) && !isShown(place))
+  const lossy = [...story.keys()].filter((index) => tellsLoss(story[index] ?? '')).slice(-losses);
+  const isShown = (index: number) => index < first || index >= steps.length - last || lossy.includes(index);
+  return stretches(story.keys(), (before, index) => !isShown(before) && !isShown(index))
     .map(({ first: from, last: to }) =>
       isShown(from) ? steps[from] : `     … ${count(to - from + 1, 'more step')}, in campaign.json`,
     )

@@ -103,10 +103,10 @@ function listeningStrips(lives: readonly TwinLife[], node: NodeId): Strip[] {
       const heard = spans.filter((span) => covers(span, fromUs));
       return { fromUs, names: heard.map(({ name }) => name).join(' '), isTwin: heard.some(({ isTwin }) => isTwin) };
     })
-    .filter(({ names }, place, all) => names !== all[place - 1]?.names);
-  return changes.flatMap(({ fromUs, names, isTwin }, place): Strip[] => {
+    .filter(({ names }, index, all) => names !== all[index - 1]?.names);
+  return changes.flatMap(({ fromUs, names, isTwin }, index): Strip[] => {
     if (names === '') return [];
-    const span = { fromUs, toUs: changes[place + 1]?.fromUs ?? null };
+    const span = { fromUs, toUs: changes[index + 1]?.fromUs ?? null };
     const labels = [`hears ${names}`, names];
     const colour = isTwin ? 'twin' : 'traitor';
     return [{ ...span, title: `${node}: hears ${names}`, labels, details: timesOf(span), colour, isFaint: true }];

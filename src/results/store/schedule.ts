@@ -145,7 +145,7 @@ const scheduledCommandSchema = z.strictObject({
 });
 
 function isRising(numbers: readonly number[], by: number): boolean {
-  return numbers.every((number, place) => number >= (numbers[place - 1] ?? -by) + by);
+  return numbers.every((number, index) => number >= (numbers[index - 1] ?? -by) + by);
 }
 
 /** Faults and operations at fixed times, relative to the start of the load. A schedule replaces a run's nemeses. */

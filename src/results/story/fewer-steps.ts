@@ -12,15 +12,15 @@ const MOST = { events: 3, gapUs: usFromMs(2000) } as const;
  * suffice, it joins none, because a long story is easier to read in short steps.
  */
 export function inFewerSteps(events: readonly StoryEvent[], most: number): StoryEvent[] {
-  const gapBefore = (place: number): Micros => (events[place]?.timeUs ?? 0) - (events[place - 1]?.timeUs ?? 0);
+  const gapBefore = (index: number): Micros => (events[index]?.timeUs ?? 0) - (events[index - 1]?.timeUs ?? 0);
   const joints = [...events.keys()]
-    .filter((place) => events[place]?.topic && events[place].topic === events[place - 1]?.topic)
-    .filter((place) => gapBefore(place) <= MOST.gapUs)
+    .filter((index) => events[index]?.topic && events[index].topic === events[index - 1]?.topic)
+    .filter((index) => gapBefore(index) <= MOST.gapUs)
     .sort((left, right) => gapBefore(left) - gapBefore(right));
   const steps = events.map((event) => [event]);
-  for (const place of joints) {
+  for (const index of joints) {
     if (steps.length <= most) break;
-    const at = steps.findIndex(([first]) => first === events[place]);
+    const at = steps.findIndex(([first]) => first === events[index]);
     const joined = steps.slice(at - 1, at + 1).flat();
     if (joined.length <= MOST.events) steps.splice(at - 1, 2, joined);
   }
@@ -30,10 +30,10 @@ export function inFewerSteps(events: readonly StoryEvent[], most: number): Story
 function join(
   before: StoryEvent,
   { timeUs, text }: StoryEvent,
-  place: number,
+  index: number,
   step: readonly StoryEvent[],
 ): StoryEvent {
   const time = showTime(timeUs);
-  const isSame = time === showTime(step[place - 1]?.timeUs ?? 0);
+  const isSame = time === showTime(step[index - 1]?.timeUs ?? 0);
   return { ...before, text: `${before.text}; ${isSame ? '' : `at ${time}, `}${text}` };
 }

@@ -91,7 +91,7 @@ function fateOf({ view, AcceptPrePrepare, Prepared, CommittedLocal }: Proposal, 
     { nodes: AcceptPrePrepare, verb: 'accept' },
     { nodes: Prepared, verb: 'prepare' },
     { nodes: CommittedLocal, verb: 'commit' },
-  ].filter(({ nodes }, place, all) => nodes.size > 0 && named(nodes) !== named(all[place + 1]?.nodes ?? []));
+  ].filter(({ nodes }, index, all) => nodes.size > 0 && named(nodes) !== named(all[index + 1]?.nodes ?? []));
   const [first, ...later] = phases.map(({ nodes, verb }) => doing(nodes, `${verb}s`, verb));
   return [`${first} ${batches} in view ${view}`, ...later].join('; ');
 }

@@ -137,8 +137,8 @@ export class Storyteller {
   private withOwnNames(story: string[]): string[] {
     for (const [id, name] of this.ownNames) {
       const mention = new RegExp(`(?<![^ ])${id}(?![^ ,.;])`);
-      const place = story.findIndex((sentence) => mention.test(sentence));
-      if (place >= 0) story[place] = story[place]?.replace(mention, `${id} (${name})`) as string;
+      const index = story.findIndex((sentence) => mention.test(sentence));
+      if (index >= 0) story[index] = story[index]?.replace(mention, `${id} (${name})`) as string;
     }
     return story;
   }
@@ -154,7 +154,7 @@ export class Storyteller {
       .flatMap(
         (fault) => this.reportedLeaders.findLast(({ timeUs }) => timeUs <= (fault.beganUs ?? fault.timeUs)) ?? [],
       )
-      .filter(({ text }, place, all) => text !== all[place - 1]?.text);
+      .filter(({ text }, index, all) => text !== all[index - 1]?.text);
   }
 
   private observeStatus({ node, timeUs, status }: StatusEvent): void {
@@ -171,8 +171,8 @@ export class Storyteller {
     return anomaly.operations.flatMap((of) => {
       const { process, invokeUs } = of;
       const own = this.operations.filter((event) => event.process === process);
-      const place = own.findIndex(({ kind, timeUs }) => kind === 'invoke' && timeUs === invokeUs);
-      const [invoked, ended] = [own[place], own[place + 1]];
+      const index = own.findIndex(({ kind, timeUs }) => kind === 'invoke' && timeUs === invokeUs);
+      const [invoked, ended] = [own[index], own[index + 1]];
       if (invoked === undefined || invoked.f === TEST_COMMAND || ended?.kind === 'invoke') return [];
       const operation = operationText({
         f: invoked.f,

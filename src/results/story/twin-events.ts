@@ -35,10 +35,10 @@ function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] 
   const change = ({ isRestart }: Sides, nodes: readonly NodeId[]) => (isRestart ? restart(nodes) : 'the sides change');
   return [
     ...sides.map(
-      (each, place): Step => ({
+      (each, index): Step => ({
         timeUs: each.fromUs,
         node,
-        tell: (nodes) => `${place === 0 ? start(nodes) + caveat : change(each, nodes)}: ${whoReaches(each, nodes)}`,
+        tell: (nodes) => `${index === 0 ? start(nodes) + caveat : change(each, nodes)}: ${whoReaches(each, nodes)}`,
       }),
     ),
     ...(toUs === null ? [] : [{ timeUs: toUs, node, tell: end }]),

@@ -12,11 +12,11 @@ type Search = Pick<CampaignRecord, 'failures' | 'sightings'>;
 export function sumOfOccurrences(all: readonly FailureOccurrence[]): FailureOccurrence[] {
   const sums: FailureOccurrence[] = [];
   for (const seen of all) {
-    const place = sums.findIndex((each) => sameFailure(each, seen) && sameFailure(seen, each));
-    const sum = sums[place];
+    const index = sums.findIndex((each) => sameFailure(each, seen) && sameFailure(seen, each));
+    const sum = sums[index];
     if (sum === undefined) sums.push(seen);
     else
-      sums[place] = {
+      sums[index] = {
         ...sum,
         ...sumOfCounts([sum, seen]),
         runs: sum.runs + seen.runs,
@@ -51,8 +51,8 @@ export function causeAmong(seen: FailureOccurrence, all: readonly FailureOccurre
   };
   const [cause] = all
     .filter(
-      (other, place) =>
-        (other.runs > seen.runs || (other.runs === seen.runs && place < all.indexOf(seen))) && closenessOf(other) > 0,
+      (other, index) =>
+        (other.runs > seen.runs || (other.runs === seen.runs && index < all.indexOf(seen))) && closenessOf(other) > 0,
     )
     .sort((left, right) => closenessOf(right) - closenessOf(left));
   return cause && (causeAmong(cause, all) ?? cause);
@@ -86,8 +86,8 @@ export function byCause(search: Search): CountedFailure[] {
   const seen = failures.map((failure) => occurrenceOfFailure(failure, search));
   const all = seen.filter((each) => each !== undefined);
   const causes = seen.map((each) => each && causeAmong(each, all));
-  return failures.flatMap((failure, place) => {
-    const signs = failures.filter((_, other) => causes[other] !== undefined && causes[other] === seen[place]);
-    return causes[place] ? [] : [{ failure, signs }];
+  return failures.flatMap((failure, index) => {
+    const signs = failures.filter((_, other) => causes[other] !== undefined && causes[other] === seen[index]);
+    return causes[index] ? [] : [{ failure, signs }];
   });
 }

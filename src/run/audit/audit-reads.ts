@@ -101,7 +101,7 @@ export class AuditReads {
     if (shown.every(({ length }) => length < reads.length))
       for (const read of reads.slice(1)) if ((await this.ask(read))?.type !== 'ok') break;
     // Reads that overlap may differ if an update with an unknown outcome takes effect between them. Later ones may not.
-    const disputed = reads.filter((_, place) => new Set(shown.flatMap((values) => values[place] ?? [])).size > 1);
+    const disputed = reads.filter((_, index) => new Set(shown.flatMap((values) => values[index] ?? [])).size > 1);
     if (disputed.length > 0) await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, disputed)));
   }
 

@@ -95,7 +95,7 @@ export class BareQuorums {
         if (signal.aborted || injector.hasLostNode) break;
         const others = [...present.slice(turn + 1), ...present.slice(0, turn)];
         await this.keepAway(others.slice(0, absent.length), takeAway);
-        const own = contested.filter(({ suspect }, place) => (suspect ?? present[place % present.length]) === witness);
+        const own = contested.filter(({ suspect }, index) => (suspect ?? present[index % present.length]) === witness);
         await this.ask(
           witness,
           own.map(({ read }) => read),

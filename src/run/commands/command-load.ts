@@ -18,7 +18,7 @@ interface LoadContext {
   readonly clock: Clock;
   readonly programs: Programs;
   /** How many commands may run at once. */
-  readonly places: number;
+  readonly slots: number;
   readonly record: (event: OperationEvent) => void;
   readonly onLine: (command: Command, line: string) => void;
 }
@@ -42,12 +42,12 @@ export class CommandLoad {
   /** Whether every command has ended by itself so far. */
   isWhole = true;
   private readonly running = new Set<Running>();
-  /** The process that each place has. As with clients, it gets a new one after an `info`. */
+  /** The process that each slot has. As with clients, it gets a new one after an `info`. */
   private readonly processes: number[];
   private last: Outcome | undefined;
 
   constructor(private readonly context: LoadContext) {
-    this.processes = Array.from({ length: context.places }, (_, place) => place);
+    this.processes = Array.from({ length: context.slots }, (_, slot) => slot);
   }
 
   /** The commands that have not ended. */

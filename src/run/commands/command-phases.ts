@@ -74,7 +74,7 @@ export class CommandPhases implements Phases {
     this.load = new CommandLoad({
       clock,
       programs,
-      places: Math.max(2, plan.options.concurrency),
+      slots: Math.max(2, plan.options.concurrency),
       record(event: OperationEvent) {
         recorder.record(event);
         if (event.kind === 'ok') cues.acknowledged(undefined);

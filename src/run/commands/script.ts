@@ -34,11 +34,11 @@ export function drawScript(found: Found, template: string | undefined, random: R
 /** @throws AssayError `bad-argument` if no machine has such a command, or the prefixes forbid the list */
 export function listedScript(found: Found, scheduled: readonly ScheduledCommand[]): Script {
   const all = [...found.templates.values()].flat();
-  const entries = scheduled.map(({ name, machine, atUs }, place) => {
+  const entries = scheduled.map(({ name, machine, atUs }, index) => {
     const command = all.find((each) => each.name === name && each.machine === (machine ?? each.machine));
     if (command) return { command, atUs };
     const known = all.map((each) => `${each.name} on ${each.machine}`).join(', ');
-    const message = `command ${place + 1} of the schedule is ${name}, which ${machine ?? 'the cluster'} does not have`;
+    const message = `command ${index + 1} of the schedule is ${name}, which ${machine ?? 'the cluster'} does not have`;
     throw new AssayError('bad-argument', message, `The commands are ${known}.`);
   });
   const commands = entries.map(({ command }) => command);

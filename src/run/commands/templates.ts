@@ -61,7 +61,7 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
   const folder = posix.isAbsolute(path) ? posix.resolve(path) : resolve(path);
   const lists = await Promise.all(machines.map((machine) => programs.filesIn(machine, folder)));
   const found = templatesAmong(
-    machines.flatMap((machine, place) => (lists[place] ?? []).map((file) => ({ machine, ...file }))),
+    machines.flatMap((machine, index) => (lists[index] ?? []).map((file) => ({ machine, ...file }))),
     folder,
   );
   if (found.templates.size > 0 || (mayLack && found.leftOut.length === 0)) return found;

@@ -120,7 +120,7 @@ export function describeMachines({ members, companions }: ComposedCluster): stri
 function inOrderOfIds(members: readonly Member[]): Member[] {
   const fixed = nodeIds(members.length).map((id) => members.find(({ hostNames }) => hostNames.includes(id)));
   const free = members.filter((member) => !fixed.includes(member));
-  return fixed.map((member, place) => (member && fixed.indexOf(member) === place ? member : (free.shift() as Member)));
+  return fixed.map((member, index) => (member && fixed.indexOf(member) === index ? member : (free.shift() as Member)));
 }
 
 function servicesOf(members: readonly Member[]): string {

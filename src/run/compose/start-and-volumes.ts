@@ -39,9 +39,9 @@ export function toMachines(
   project: Project,
 ): { members: Machine[]; companions: Machine[] } {
   const ids = nodeIds(nodes.length);
-  const members = nodes.map((member, place) => ({
+  const members = nodes.map((member, index) => ({
     ...withOwnData(member, nodes, others),
-    id: ids[place] as MachineId,
+    id: ids[index] as MachineId,
   }));
   const companions = withOwnNames(others, nodes);
   const all = [...members, ...companions];

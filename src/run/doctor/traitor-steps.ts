@@ -14,7 +14,7 @@ export async function tryQuorum(patient: Patient): Promise<Finding | undefined> 
   const { traitors, quorum } = promise;
   const roles = await Promise.all(nodes.map(async (node) => (await cluster.status(node)).role));
   // Keep the leader, so that a slow change of leader is not taken for a wrong quorum.
-  const paused = nodes.filter((_, place) => place !== Math.max(0, roles.indexOf('leader'))).slice(quorum - 1);
+  const paused = nodes.filter((_, index) => index !== Math.max(0, roles.indexOf('leader'))).slice(quorum - 1);
   if (paused.length > 0) {
     const pause = await cluster.faults.inject({ kind: 'pause', nodes: paused });
     const update = await patient.repeat(() => patient.update());

@@ -128,9 +128,9 @@ export class Cues {
    * tenth of a cue. So faults hit the rare write of a vote as often as the frequent append to the log.
    */
   stepped(node: NodeId, step: string, path: string): void {
-    const place = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
-    this.bursts.set(node, place);
-    const kind = `${place} ${kindOfStep(step, path)}`;
+    const index = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
+    this.bursts.set(node, index);
+    const kind = `${index} ${kindOfStep(step, path)}`;
     this.giveByRarity('disk', node, kind, this.steps);
     if (step === 'sync') this.synced.add(node);
     else if (this.synced.delete(node) && this.working.has(node)) this.giveByRarity('between', node, kind, this.gaps);

@@ -86,8 +86,8 @@ function entryAt(
 
 /** @param cast the fault with the nodes that it hits in this run */
 function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): AimedLosses | undefined {
-  const lostBy = (place: number) => lost?.filter(({ node }) => node === nodesOf(fault)[place]) ?? [];
-  return lost && new Map(nodesOf(cast).map((node, place) => [node, lostBy(place)]));
+  const lostBy = (index: number) => lost?.filter(({ node }) => node === nodesOf(fault)[index]) ?? [];
+  return lost && new Map(nodesOf(cast).map((node, index) => [node, lostBy(index)]));
 }
 
 /**
@@ -121,14 +121,14 @@ export function listedOperations(
     const own = drawn;
     const path = simpler.find((each) => each.number === own)?.path ?? [];
     // With other timing, a workload that learns may draw another operation, which has fewer simpler ones.
-    const chosen = path.reduce((before, place) => itemAt(simplerThan(before), place) ?? before, draw());
+    const chosen = path.reduce((before, index) => itemAt(simplerThan(before), index) ?? before, draw());
     onTaken?.(own, () => simplerThan(chosen));
     return aimedAt(chosen, node);
   };
 }
 
-function itemAt<Item>(items: Iterable<Item>, place: number): Item | undefined {
-  let left = place;
+function itemAt<Item>(items: Iterable<Item>, index: number): Item | undefined {
+  let left = index;
   for (const item of items) if (left-- === 0) return item;
   return undefined;
 }

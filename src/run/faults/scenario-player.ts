@@ -148,7 +148,7 @@ export class ScenarioPlayer {
     const mayKill = scenario.some(({ kinds }) => kinds.includes('kill'));
     let victim = first;
     try {
-      for (const [place, step] of scenario.entries()) {
+      for (const [index, step] of scenario.entries()) {
         const previous = played.at(-1);
         const healed =
           previous && step.after === 'heal' ? this.untilHealed([...played], mayKill ? victim : undefined) : undefined;
@@ -172,21 +172,21 @@ export class ScenarioPlayer {
         this.progress.begun++;
         const entered = step.at && (await this.untilFileOperation(step, victim, healed && { healed, played }));
         if (step.at && !entered) break;
-        if (place > 0 && !entered) await sleep(clock, usFromMs(step.intervalMs));
-        const episode = await this.draw(step, victim, random.fork(String(place)));
+        if (index > 0 && !entered) await sleep(clock, usFromMs(step.intervalMs));
+        const episode = await this.draw(step, victim, random.fork(String(index)));
         if (signal.aborted) return;
         if (episode === undefined) {
           note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its sequence`);
           continue;
         }
         // The first step may choose another node, as a leadership transfer does. The rest of the scenario follows it.
-        if (place === 0) victim = onlyNodeOf(episode) ?? victim;
-        const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`), entered);
+        if (index === 0) victim = onlyNodeOf(episode) ?? victim;
+        const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${index}`), entered);
         if (step.after === 'leader') for (const each of played) each.handOver();
         if (previous?.waitsForFault) previous.handOver();
         played.push(begun);
         // The last leader gets its operations too.
-        if (place === scenario.length - 1 && scenario.some(({ until }) => until === 'next')) await this.untilLed();
+        if (index === scenario.length - 1 && scenario.some(({ until }) => until === 'next')) await this.untilLed();
       }
       await this.untilHealed(played, mayKill ? victim : undefined);
       for (const step of played.toReversed()) {

@@ -72,8 +72,8 @@ export class ScheduleWatch {
     if (!finding || schedule.faults.some(({ met, after }) => met ?? after)) return undefined;
     const timesUs = schedule.faults.map((each) => strikes.get(each)?.timeUs ?? Number.POSITIVE_INFINITY);
     const mets = runEvents.metAt(timesUs, finding.anomaly);
-    const faults = schedule.faults.map((scheduled, place): ScheduledFault => {
-      const [strike, met] = [strikes.get(scheduled), mets[place]];
+    const faults = schedule.faults.map((scheduled, index): ScheduledFault => {
+      const [strike, met] = [strikes.get(scheduled), mets[index]];
       if (!strike) return scheduled;
       const { timeUs, fault, after } = strike;
       const lost = nodesOf(scheduled.fault).flatMap((node, at) =>

@@ -42,7 +42,7 @@ export class ViolationWatch {
   private readonly prompt: readonly Checker[];
   private readonly holdsTrace: boolean;
   private held: RunEvent[] | undefined = [];
-  /** By the place of a checker: how many of the held events it has found valid. */
+  /** By the index of a checker: how many of the held events it has found valid. */
   private readonly validEvents = new Map<number, number>();
   private events = 0;
   private dueEvents: number;
@@ -90,22 +90,22 @@ export class ViolationWatch {
     const { plan, memberChanges } = this.context;
     const { checkers } = createWorkloadAndCheckers(plan, new Random(plan.options.seed), undefined, memberChanges);
     const { length } = events;
-    const answers = checkers.map((fresh, place) =>
+    const answers = checkers.map((fresh, index) =>
       needsLook(fresh) && !ignored.includes(fresh.name)
-        ? this.upToDate(fresh, place, events).interimVerdict(LOOK_MS)
+        ? this.upToDate(fresh, index, events).interimVerdict(LOOK_MS)
         : undefined,
     );
     const verdicts = answers.includes('invalid') ? answers : await Promise.all(answers);
-    for (const [place, verdict] of verdicts.entries()) if (verdict === 'valid') this.validEvents.set(place, length);
+    for (const [index, verdict] of verdicts.entries()) if (verdict === 'valid') this.validEvents.set(index, length);
     if (verdicts.includes('invalid')) onViolation();
   }
 
   /** An instance of the checker that has seen all that it needs to judge the new events. */
-  private upToDate(fresh: IsolatedChecker, place: number, events: readonly RunEvent[]): IsolatedChecker {
-    const own = this.context.checkers[place];
+  private upToDate(fresh: IsolatedChecker, index: number, events: readonly RunEvent[]): IsolatedChecker {
+    const own = this.context.checkers[index];
     if (fresh.interimCheck === 'same-instance' && own instanceof IsolatedChecker) return own;
     const needed =
-      fresh.interimCheck === 'changed-keys' ? ofKeysUsedFrom(this.validEvents.get(place) ?? 0, events) : events;
+      fresh.interimCheck === 'changed-keys' ? ofKeysUsedFrom(this.validEvents.get(index) ?? 0, events) : events;
     for (const event of needed) {
       if ((event.kind === 'trace') === (fresh.reads === 'trace')) fresh.observe(event);
       else if (event.kind === 'fault') fresh.afterFault(event);

@@ -134,9 +134,9 @@ export class ClientLoad {
 
   constructor(private readonly context: ClientLoadContext) {
     const first = context.processes?.first ?? 0;
-    this.workers = Array.from({ length: context.concurrency }, (_, place) => ({
-      process: first + place,
-      client: context.newClient(first + place),
+    this.workers = Array.from({ length: context.concurrency }, (_, index) => ({
+      process: first + index,
+      client: context.newClient(first + index),
       outstanding: undefined,
       node: undefined,
     }));
@@ -290,11 +290,11 @@ export class ClientLoad {
    */
   async performAnywhere(operations: readonly Operation[], nodes: readonly NodeId[], retries: Retries): Promise<void> {
     const { workers, context } = this;
-    let place = 0;
+    let index = 0;
     for (const operation of operations) {
-      for (let failed = 1; ; failed++, place++) {
-        const node = nodes[place % nodes.length] as NodeId;
-        const answer = await this.attempt(workers[place % workers.length] as Worker, { ...operation, node });
+      for (let failed = 1; ; failed++, index++) {
+        const node = nodes[index % nodes.length] as NodeId;
+        const answer = await this.attempt(workers[index % workers.length] as Worker, { ...operation, node });
         if (answer.type === 'ok') break;
         if (failed % nodes.length !== 0) continue;
         if (context.clock.nowUs() >= retries.untilUs) return;

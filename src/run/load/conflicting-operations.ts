@@ -193,7 +193,7 @@ export class ConflictingOperations {
       await sleep(clock, pauseUs);
       const untilUs = Math.min(endUs, clock.nowUs() + AFTER.longestUs);
       const answers = await Promise.all(reads.map((read) => this.ask({ ...read, node }, untilUs)));
-      reads = reads.filter((_, place) => answers[place]?.type !== 'ok');
+      reads = reads.filter((_, index) => answers[index]?.type !== 'ok');
     }
   }
 

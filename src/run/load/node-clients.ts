@@ -62,7 +62,7 @@ export class NodeClients {
     const readers = Math.floor(nodeClients / 2);
     let first = options.concurrency;
     for (const node of nodes) {
-      for (const [place, size] of [nodeClients - readers, readers].entries()) {
+      for (const [index, size] of [nodeClients - readers, readers].entries()) {
         if (size === 0) continue;
         const load = new ClientLoad({
           clock,
@@ -73,7 +73,7 @@ export class NodeClients {
           processes: { first, all: processesOf(options) },
           newClient: (process) => context.newClient(process, node),
         });
-        this.teams.push({ node, prefersReads: place === 1, size, load, askedUs: clock.nowUs() });
+        this.teams.push({ node, prefersReads: index === 1, size, load, askedUs: clock.nowUs() });
         first += size;
       }
     }

@@ -72,7 +72,7 @@ export class StatusPoller {
 
   /** Polls until {@link stop}. Each node is polled by itself, so a node that does not answer delays no other. */
   async watch(): Promise<void> {
-    await Promise.all(this.context.nodes.map((node, place) => this.watchNode(node, place)));
+    await Promise.all(this.context.nodes.map((node, index) => this.watchNode(node, index)));
   }
 
   /** In a lean run: asks the node at the usual interval until it has answered this often. */
@@ -140,7 +140,7 @@ export class StatusPoller {
     return (this.askedUs.get(node) ?? 0) >= timeUs && this.latest.get(node)?.up === true;
   }
 
-  private async watchNode(node: NodeId, place: number): Promise<void> {
+  private async watchNode(node: NodeId, index: number): Promise<void> {
     const { clock, nodes } = this.context;
     const { usualUs = 0, settledUs = 0 } = this.context.leanIntervals ?? {};
     let next: Micros = clock.nowUs();
@@ -152,7 +152,7 @@ export class StatusPoller {
         if (this.stopped) return;
         this.askedUs.set(node, askedUs);
         const intervalUs = isSettled(this.latest.get(node), status) ? settledUs : usualUs;
-        this.dueUs.set(node, dueAfter(askedUs, isFirst ? (intervalUs * (place + 1)) / nodes.length : intervalUs));
+        this.dueUs.set(node, dueAfter(askedUs, isFirst ? (intervalUs * (index + 1)) / nodes.length : intervalUs));
         this.keep(node, status);
       }
       next = Math.max(next + POLL_INTERVAL_US, clock.nowUs());

@@ -33,7 +33,7 @@ function shown(event: RunEvent | undefined, other: RunEvent | undefined): string
   const [text = '', others = ''] = [event, other].map((each) => JSON.stringify({ ...each, timeUs: undefined }));
   const at = Math.max(
     0,
-    text.split('').findIndex((letter, place) => letter !== others[place]),
+    text.split('').findIndex((letter, index) => letter !== others[index]),
   );
   const [from, to] = [Math.max(0, at - SHOWN.before), at + SHOWN.after];
   return `at ${(event.timeUs / 1e6).toFixed(6)} s ${from > 0 ? '…' : ''}${text.slice(from, to)}${to < text.length ? '…' : ''}`;

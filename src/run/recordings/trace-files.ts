@@ -25,7 +25,7 @@ export class TraceFiles {
     readonly names: readonly string[],
     notes: readonly string[] = [],
   ) {
-    const twice = names.find((file, place) => names.findIndex((other) => resolve(other) === resolve(file)) < place);
+    const twice = names.find((file, index) => names.findIndex((other) => resolve(other) === resolve(file)) < index);
     if (twice !== undefined) {
       throw new AssayError(
         'bad-argument',

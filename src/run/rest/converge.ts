@@ -58,7 +58,7 @@ class Asker {
   private client: { readonly asks: Client; failures: number } | undefined;
   private workload: WorkloadRun | undefined;
   private wishedMs: number = TIMEOUT_MS.first;
-  private place = 0;
+  private nextNode = 0;
   private hasPolled = false;
 
   constructor(private readonly context: ConvergeContext) {}
@@ -107,8 +107,8 @@ class Asker {
     const { observed, virtualTime, operationTimeoutMs, asksEachNode, newClient } = this.context;
     const { clock, nodes } = observed.cluster;
     const timeoutMs = Math.max(operationTimeoutMs, virtualTime ? this.wishedMs : 0);
-    const place = this.place % nodes.length;
-    const home = asksEachNode ? nodes[place] : undefined;
+    const index = this.nextNode % nodes.length;
+    const home = asksEachNode ? nodes[index] : undefined;
     this.client ??= { asks: newClient({ timeoutMs, ...(home && { home }) }), failures: 0 };
     const { client } = this;
     const invokedUs = clock.nowUs();
@@ -121,7 +121,7 @@ class Asker {
     const isTired = isGivenUp || ++client.failures >= TRIES_OF_A_CLIENT;
     if (isTired) this.wishedMs = Math.min(2 * this.wishedMs, TIMEOUT_MS.last);
     if (isTired || asksEachNode) this.closeClient();
-    this.place++;
+    this.nextNode++;
     if (this.context.pollsAfterFailure) await observed.poll();
     await observed.sleep(usFromMs(timeoutMs) / Math.max(TRIES_OF_A_CLIENT, 2 * nodes.length));
     return answer;

@@ -150,8 +150,8 @@ class Examination {
     const reads = this.context.reads.filter(onlyReads).slice(-MOST_KEYS);
     if (reads.length === 0) return;
     await this.perform(reads, leader);
-    for (const [place, node] of followers.entries()) {
-      if (this.judge.isFailing || !(await this.transfer(followers[place - 1] ?? leader, node))) return;
+    for (const [index, node] of followers.entries()) {
+      if (this.judge.isFailing || !(await this.transfer(followers[index - 1] ?? leader, node))) return;
       await this.perform(reads, node);
     }
   }

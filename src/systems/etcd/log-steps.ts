@@ -31,9 +31,9 @@ export function readLogSteps(
   const read = new Map<NodeId, Line[]>();
   for (const [node, lines] of logs) {
     const told: Line[] = [];
-    for (const [place, line] of lines.entries()) {
+    for (const [position, line] of lines.entries()) {
       const message = readLogLine(line, names);
-      if (message) told.push({ number: place + 1, message });
+      if (message) told.push({ number: position + 1, message });
     }
     read.set(node, told);
   }
@@ -123,7 +123,7 @@ function stepsOf(
   }
   const steps: LogStep[] = [];
   let isStarting = false;
-  for (const [place, { number: line, message }] of lines.entries()) {
+  for (const [position, { number: line, message }] of lines.entries()) {
     if (message.is === 'starting') isStarting = true;
     if (message.is === 'started') isStarting = false;
     // Skip lines until `started`: a starting process logs "became follower" before the state that it recovered.
@@ -135,7 +135,7 @@ function stepsOf(
       const { before, lost } = wal.start(message);
       steps.push(...before, ...stepsIn(message, at, lost));
     } else {
-      const follows = lines.slice(place + 1, place + 4).map((next) => next.message);
+      const follows = lines.slice(position + 1, position + 4).map((next) => next.message);
       steps.push(...wal.before(message, follows));
       const isKnown = !('end' in message) || message.end === undefined || wal.endsAt(message.end);
       steps.push(...stepsIn(isKnown ? message : { ...message, end: undefined }, at));

@@ -31,7 +31,7 @@ export class WalSteps {
   ) {
     this.snapshots = snapshotSteps(records);
     this.states = statesBetween(records, this.snapshots);
-    this.until = this.placeOf(starts[0], 0) ?? records.length;
+    this.until = this.positionOf(starts[0], 0) ?? records.length;
   }
 
   /**
@@ -40,10 +40,10 @@ export class WalSteps {
    */
   get isWhole(): boolean {
     if (this.records.length === 0 || this.starts[0]?.lastIndex !== 0) return false;
-    let place: number | undefined = 0;
+    let position: number | undefined = 0;
     for (const recovered of this.starts) {
-      place = this.placeOf(recovered, place);
-      if (place === undefined) return false;
+      position = this.positionOf(recovered, position);
+      if (position === undefined) return false;
     }
     return true;
   }
@@ -52,7 +52,7 @@ export class WalSteps {
   start(recovered: Recovered): { before: LogStep[]; lost: boolean } {
     const before = this.upTo(this.until);
     this.started++;
-    this.until = this.placeOf(this.starts[this.started], this.next) ?? this.records.length;
+    this.until = this.positionOf(this.starts[this.started], this.next) ?? this.records.length;
     return { before, lost: !this.endsAt(recovered) };
   }
 
@@ -63,8 +63,8 @@ export class WalSteps {
     const end = endIn(message) ?? endIn(follows.find(({ is }) => is === 'asks'));
     const isCandidate = message.is === 'role' && message.role === 'candidate';
     if (end === undefined || (message.is === 'role' && !isCandidate)) return steps;
-    const place = this.placeOfEnd(end, term);
-    return place === undefined ? steps : [...steps, ...this.upTo(place)];
+    const position = this.positionOfEnd(end, term);
+    return position === undefined ? steps : [...steps, ...this.upTo(position)];
   }
 
   /**
@@ -85,30 +85,30 @@ export class WalSteps {
    * position matches its log end. The result is then the last position with the same term and commit index, which
    * reveals the missing entries.
    */
-  private placeOf(recovered: Recovered | undefined, from: number): number | undefined {
+  private positionOf(recovered: Recovered | undefined, from: number): number | undefined {
     if (recovered === undefined) return undefined;
     let last: number | undefined;
-    for (let place = from; place < this.states.length; place++) {
-      const state = this.states[place];
+    for (let position = from; position < this.states.length; position++) {
+      const state = this.states[position];
       if (state?.term !== recovered.term || state.commitIndex !== recovered.commitIndex) continue;
-      if (state.lastIndex === recovered.lastIndex && state.lastTerm === recovered.lastTerm) return place;
-      last = place;
+      if (state.lastIndex === recovered.lastIndex && state.lastTerm === recovered.lastTerm) return position;
+      last = position;
     }
     return last;
   }
 
   /** The position after the last hard-state record of an earlier term. */
   private endOfEarlierTerms(term: number): number {
-    let place = this.next;
+    let position = this.next;
     for (let index = this.next; index < this.until; index++) {
       const record = this.records[index];
       if (record === undefined || record.term >= term) break;
-      if (record.is === 'state') place = index + 1;
+      if (record.is === 'state') position = index + 1;
     }
-    return place;
+    return position;
   }
 
-  private placeOfEnd({ lastIndex, lastTerm }: LogEnd, term = Number.POSITIVE_INFINITY): number | undefined {
+  private positionOfEnd({ lastIndex, lastTerm }: LogEnd, term = Number.POSITIVE_INFINITY): number | undefined {
     for (let index = this.next; index <= this.until; index++) {
       const state = this.states[index];
       if (state === undefined || state.term > term) return undefined;
@@ -117,9 +117,9 @@ export class WalSteps {
     return undefined;
   }
 
-  private upTo(place: number): LogStep[] {
+  private upTo(position: number): LogStep[] {
     const steps: LogStep[] = [];
-    for (; this.next < place; this.next++) {
+    for (; this.next < position; this.next++) {
       const record = this.records[this.next];
       const after = this.states[this.next + 1];
       if (record && after) steps.push(...this.stepsIn(record, after));
@@ -160,14 +160,14 @@ function snapshotSteps(records: readonly WalRecord[]): Map<WalRecord, SnapshotSt
   const steps = new Map<WalRecord, SnapshotStep>();
   const terms = new Map<number, number>();
   let [lastIndex, covered] = [0, 0];
-  for (const [place, record] of records.entries()) {
+  for (const [position, record] of records.entries()) {
     if (record.is === 'entry') {
       terms.set(record.index, record.term);
       lastIndex = record.index;
     }
     if (record.is !== 'snapshot' || record.index <= covered) continue;
     const isOwn = record.index <= lastIndex && terms.get(record.index) === record.term;
-    if (!isOwn && !isCommitted(record.index, records.slice(place + 1))) continue;
+    if (!isOwn && !isCommitted(record.index, records.slice(position + 1))) continue;
     steps.set(record, isOwn ? 'TakeSnapshot' : 'InstallSnapshot');
     covered = record.index;
     if (!isOwn) lastIndex = record.index;

@@ -47,7 +47,7 @@ export function topics(): Operations {
       const { header, responses } = await member.write('/v3/kv/txn', { success }, publishedSchema);
       // Leave out deletions of keys that did not exist: they change nothing and cause no event.
       const changed = asked.filter(
-        ([, written], place) => written !== null || (responses[place]?.response_delete_range?.deleted ?? 0) > 0,
+        ([, written], index) => written !== null || (responses[index]?.response_delete_range?.deleted ?? 0) > 0,
       );
       return outcomes.ok({ revision: header.revision, changed: changed.map(([item]) => item) });
     },

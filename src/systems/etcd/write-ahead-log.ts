@@ -46,7 +46,7 @@ type Unnumbered<Type> = Type extends unknown ? Omit<Type, 'number'> : never;
 function recordOf(type: number, data: Uint8Array): Unnumbered<WalRecord> | undefined {
   const message = parseMessage(data);
   if (message === undefined) return undefined;
-  const field = (place: number) => numberAt(message, place);
+  const field = (index: number) => numberAt(message, index);
   switch (type) {
     case ENTRY:
       return { is: 'entry', term: field(2), index: field(3), digest: digestOf(bytesAt(message, 4)) };

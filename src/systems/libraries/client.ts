@@ -31,21 +31,21 @@ export function roamingClient(context: ClientContext<unknown>): Client {
 }
 
 function clientOf({ id, nodes, requests, clock, timeoutMs }: ClientContext<unknown>, movesAfter: number): Client {
-  let place = Number(id.slice(1));
+  let index = Number(id.slice(1));
   let operations = 0;
   return {
     async invoke(operation) {
-      if (++operations % movesAfter === 0) place++;
+      if (++operations % movesAfter === 0) index++;
       const body: Order = { client: id, operation };
       const endUs = clock.nowUs() + usFromMs(timeoutMs);
       for (let tries = 1; ; tries++) {
-        const node = operation.node ?? (nodes[place % nodes.length] as NodeId);
+        const node = operation.node ?? (nodes[index % nodes.length] as NodeId);
         const leftMs = (endUs - clock.nowUs()) / 1000;
         const reply = await requests.request(node, { method: 'POST', path: '/', body, timeoutMs: leftMs });
         if (reply.kind !== 'answered') return { type: 'info', error: reply.error, node };
         const answer = reply.body as Answer;
         if (answer.type !== 'fail' || !REFUSED.test(answer.error ?? '') || operation.node !== undefined) return answer;
-        place++;
+        index++;
         const pauseUs = tries % nodes.length === 0 ? FIRST_PAUSE_US * 2 ** (tries / nodes.length - 1) : 0;
         if (endUs - clock.nowUs() - pauseUs < usFromMs(timeoutMs) / 2) return answer;
         if (pauseUs > 0) await sleep(clock, pauseUs);

@@ -55,7 +55,7 @@ function groupsIn(logs: ReadonlyMap<NodeId, readonly string[]>) {
   const groups = new Map<string, Map<NodeId, Line[]>>();
   const names = new Map<string, NodeId>();
   for (const [node, lines] of logs) {
-    for (const [place, line] of lines.entries()) {
+    for (const [position, line] of lines.entries()) {
       const [, id, group, text] = RAFT_LINE.exec(line) ?? [];
       if (id === undefined || group === undefined || text === undefined) continue;
       names.set(id, node);
@@ -63,7 +63,7 @@ function groupsIn(logs: ReadonlyMap<NodeId, readonly string[]>) {
       groups.set(group, log);
       const known = log.get(node) ?? [];
       log.set(node, known);
-      known.push({ number: place + 1, text });
+      known.push({ number: position + 1, text });
     }
   }
   return { groups, names };
@@ -93,11 +93,11 @@ function voteRequest(text: string, names: ReadonlyMap<string, NodeId>): VoteRequ
 function votesIn(log: GroupLog, names: ReadonlyMap<string, NodeId>): ReadonlyMap<string, readonly number[]> {
   const votes = new Map<string, number[]>();
   for (const [voter, lines] of log) {
-    for (const [place, { text }] of lines.entries()) {
+    for (const [position, { text }] of lines.entries()) {
       const request = voteRequest(text, names);
       if (request === undefined || request.isOwn) continue;
       // A node that is killed may have answered without logging it, so a missing answer counts as a vote.
-      if (answerAfter(lines, place) === false) continue;
+      if (answerAfter(lines, position) === false) continue;
       const key = `${voter} ${request.candidate}`;
       votes.set(key, [...(votes.get(key) ?? []), request.term]);
     }
@@ -105,9 +105,9 @@ function votesIn(log: GroupLog, names: ReadonlyMap<string, NodeId>): ReadonlyMap
   return votes;
 }
 
-/** Whether the node granted the vote request in `lines[place]`. Undefined if it did not log its answer. */
-function answerAfter(lines: readonly Line[], place: number): boolean | undefined {
-  for (let next = place + 1; next < lines.length; next++) {
+/** Whether the node granted the vote request in `lines[position]`. Undefined if it did not log its answer. */
+function answerAfter(lines: readonly Line[], position: number): boolean | undefined {
+  for (let next = position + 1; next < lines.length; next++) {
     const text = lines[next]?.text ?? '';
     const granted = ANSWER.exec(text)?.[1];
     if (granted !== undefined) return granted === 'true';
@@ -126,7 +126,7 @@ function stepsOf(node: NodeId, lines: readonly Line[], { nodes, names, votes }: 
   const steps: LogStep[] = [];
   /** The term in which the node is a candidate. Undefined if it may have changed. */
   let campaign: number | undefined;
-  for (const [place, { number: line, text }] of lines.entries()) {
+  for (const [position, { number: line, text }] of lines.entries()) {
     const at = { node, line };
     const request = voteRequest(text, names);
     const voter = names.get(RECEIVED_ANSWER.exec(text)?.[1] ?? '');
@@ -150,7 +150,7 @@ function stepsOf(node: NodeId, lines: readonly Line[], { nodes, names, votes }: 
         steps.push(...others.map((to): LogStep => ({ ...at, name: 'Send', to, message })));
       } else if (candidate !== undefined) {
         steps.push({ ...at, name: 'Receive', from: candidate, message });
-        if (answerAfter(lines, place) === true) steps.push({ ...at, name: 'Vote', term, candidate });
+        if (answerAfter(lines, position) === true) steps.push({ ...at, name: 'Vote', term, candidate });
       }
     } else if (voter !== undefined && campaign !== undefined) {
       const term = electionOf(votes.get(`${voter} ${node}`), campaign);

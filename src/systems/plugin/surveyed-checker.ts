@@ -60,7 +60,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   const faults: FaultEvent[] = [];
   const restarts = new PossibleRestarts();
   function* events(): Generator<NumberedEvent> {
-    for (const [place, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), place + 1];
+    for (const [index, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), index + 1];
   }
   function checkPartial(lack: string): CheckResult {
     const summary = `No step was checked, because ${protocol} needs a complete trace: ${lack}.`;

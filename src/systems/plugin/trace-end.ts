@@ -224,10 +224,10 @@ class TraceEnd {
       freeUs = toUs;
     }
     for (const [node, { timesUs }] of this.writers) {
-      let place = -1;
+      let index = -1;
       for (const timeUs of timesUs) {
-        while (timeUs >= (rounds[place + 1]?.fromUs ?? Number.POSITIVE_INFINITY)) place++;
-        const nodes = rounds[place]?.nodes;
+        while (timeUs >= (rounds[index + 1]?.fromUs ?? Number.POSITIVE_INFINITY)) index++;
+        const nodes = rounds[index]?.nodes;
         if (nodes && nodes.at(-1) !== node) nodes.push(node);
       }
     }

@@ -78,7 +78,7 @@ inTurn(it)(
     await hunt({ ...GIVEN_OPTIONS, systemOptions: { bin: DURABLE_RAFT }, nodes: 3 }, environment);
     const turn = (run: number, length: number) => [
       `run ${run}`,
-      ...Array.from({ length }, (_, place) => `run ${run}, continuation ${place + 1}`),
+      ...Array.from({ length }, (_, index) => `run ${run}, continuation ${index + 1}`),
     ];
     expect(runs.map(({ title }) => title)).toEqual([...turn(1, 2), ...turn(2, 4), 'run 3']);
     expect(runs[1]?.options.schedule?.faults[0]).toMatchObject({ fromUs: 8, fault: { kind: 'cut' } });

@@ -20,8 +20,8 @@ const KILL = new URL('../../../nemeses/kill.ts', import.meta.url).pathname;
 function withNemeses(...onThread: string[]): Promise<Catalogue> {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'nemeses'));
-  for (const [place, statement] of onThread.entries()) {
-    const name = ['mine', 'other'][place];
+  for (const [index, statement] of onThread.entries()) {
+    const name = ['mine', 'other'][index];
     writeFileSync(
       join(folder, `nemeses/${name}.mjs`),
       `import { isMainThread } from 'node:worker_threads';

@@ -94,13 +94,13 @@ inTurn(it)(
   async () => {
     const possible = CRASH_POINTS.filter((steps) => steps.every(({ name }) => name !== 'partition'));
     const random = new Random(1);
-    const nemeses = possible.flatMap((steps, place) =>
+    const nemeses = possible.flatMap((steps, index) =>
       steps.map((step) => {
         const {
           name,
           options: { until: _, ...options },
         } = drawNemesis(step, random, { tempo: 1 });
-        return { name, options: { ...options, episode: String(place + 1) } };
+        return { name, options: { ...options, episode: String(index + 1) } };
       }),
     );
     const recorder = new ScheduleRecorder();
@@ -210,7 +210,7 @@ it('a hunt avoids the place of a failure, and its kind of fault only if that doe
 });
 
 inTurn(it)('a run plays all its episodes although a node crashes in each restart', async () => {
-  const kills = Array.from({ length: 7 }, (_, place) => `kill:episode=${place + 1},${QUICK}`);
+  const kills = Array.from({ length: 7 }, (_, index) => `kill:episode=${index + 1},${QUICK}`);
   const record = await play('second-try', kills.join(), { restartsCrashed: true, rate: 5 });
   expect(firstFailureOf(record)?.checker).toBe('crashes');
   expect(record.episodeStartsUs).toHaveLength(7);

@@ -41,7 +41,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
   const folder = buildFolder();
 
   inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))).each(
-    Array.from({ length: sized(1, 50) }, (_, place) => place + 1),
+    Array.from({ length: sized(1, 50) }, (_, index) => index + 1),
   )('etcd makes the same calls twice under faults, and no alarm is false (seed %i)', async (seed) => {
     const options = etcdRun(seed, sized(6, 20), ETCD_NEMESES);
     const { checks, error, counts, facts } = await performTrial(options, comparing(environment));

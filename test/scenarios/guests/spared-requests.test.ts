@@ -54,7 +54,7 @@ inTurn(it)('a succession keeps the requests that are to meet a leader in its fir
   const killUs = events.find(({ kind }) => kind === 'fault')?.timeUs ?? 0;
   const asked = events.filter(({ kind, timeUs }) => kind === 'invoke' && timeUs > killUs + 20_000);
   // Five may be outstanding, and they are 30 ms apart. A thinned load would leave more than 50 ms after the fourth.
-  const gapsUs = asked.slice(1, 5).map(({ timeUs }, place) => timeUs - (asked[place]?.timeUs ?? 0));
+  const gapsUs = asked.slice(1, 5).map(({ timeUs }, index) => timeUs - (asked[index]?.timeUs ?? 0));
   expect(gapsUs).toHaveLength(4);
   expect(Math.max(...gapsUs)).toBeLessThan(45_000);
 });

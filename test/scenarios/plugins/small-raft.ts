@@ -139,7 +139,7 @@ class SmallRaft implements Protocol<Message> {
         this.send(from, { type: 'AppendEntriesResponse', term, success: false });
         return;
       }
-      const known = entries.findIndex((entry, place) => this.termAt(prevLogIndex + place + 1) !== entry.term);
+      const known = entries.findIndex((entry, position) => this.termAt(prevLogIndex + position + 1) !== entry.term);
       if (known >= 0) this.append(prevLogIndex + known + 1, entries.slice(known));
       const matchIndex = prevLogIndex + entries.length;
       this.commit(Math.min(leaderCommit, matchIndex));

@@ -29,7 +29,7 @@ function traceOf(nemesis: string, seed: number, options: Readonly<Record<string,
 }
 
 function converted(trace: readonly unknown[]) {
-  return convertRaft(trace.map((json, place) => ({ json, line: place + 1, place: `line ${place + 1}` })));
+  return convertRaft(trace.map((json, position) => ({ json, line: position + 1, place: `line ${position + 1}` })));
 }
 
 function fileOf(trace: readonly unknown[]): string[] {

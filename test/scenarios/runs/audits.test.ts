@@ -20,8 +20,8 @@ const KILL = { name: 'kill', options: { after: 'episode' } };
 const POWER = { name: 'power', options: { after: 'episode', damage: 'unsynced' } };
 
 function run(episodes: RunOptions['nemeses'][], others: Partial<RunOptions> = {}): RunOptions {
-  const nemeses = episodes.flatMap((own, place) =>
-    own.map(({ name, options }) => ({ name, options: { ...options, interval: '200ms', episode: String(place + 1) } })),
+  const nemeses = episodes.flatMap((own, index) =>
+    own.map(({ name, options }) => ({ name, options: { ...options, interval: '200ms', episode: String(index + 1) } })),
   );
   return runOptions({ system: 'raft', nodes: 3, rate: 2, timeLimitMs: 3000, seed: 1, nemeses, ...others });
 }

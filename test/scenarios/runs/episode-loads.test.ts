@@ -20,9 +20,9 @@ const SHOWS = { rule: 'reads-need-update', checker: 'availability' };
 
 /** Each episode replaces the leader under its load. */
 function run(loads: string[], others: Partial<RunOptions> = {}): RunOptions {
-  const nemeses = loads.map((load, place) => ({
+  const nemeses = loads.map((load, index) => ({
     name: 'partition',
-    options: { ...CUT, load, episode: String(place + 1) },
+    options: { ...CUT, load, episode: String(index + 1) },
   }));
   return runOptions({
     system: 'raft',

@@ -15,9 +15,9 @@ const RUN = runOptions({
   nodes: 3,
   rate: 3,
   timeLimitMs: 3000,
-  nemeses: [...FAULTS, ...FAULTS].map(({ name, options }, place) => ({
+  nemeses: [...FAULTS, ...FAULTS].map(({ name, options }, index) => ({
     name,
-    options: { ...options, interval: '200ms', episode: String(place + 1) },
+    options: { ...options, interval: '200ms', episode: String(index + 1) },
   })),
 });
 
@@ -26,7 +26,7 @@ const whole = await played(RUN);
 it('each episode begins once the cluster has served a read and an update after the one before', () => {
   expect(whole.record.verdict, whole.record.narrative.join(' ')).toBe('valid');
   const faults = whole.events.filter((event) => event.kind === 'fault');
-  const starts = faults.filter((fault, place) => fault.nemesis !== faults[place - 1]?.nemesis);
+  const starts = faults.filter((fault, index) => fault.nemesis !== faults[index - 1]?.nemesis);
   expect(starts.map(({ nemesis }) => nemesis)).toEqual([...FAULTS, ...FAULTS].map(({ name }) => name));
   for (const start of starts.slice(1)) {
     const healed = faults[faults.indexOf(start) - 1] as RunEvent;

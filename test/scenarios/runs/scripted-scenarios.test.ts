@@ -148,7 +148,7 @@ describe('the clients of a node', () => {
         ? [event]
         : [],
     );
-    const gapsUs = asked.slice(1).map(({ timeUs }, place) => timeUs - (asked[place]?.timeUs ?? 0));
+    const gapsUs = asked.slice(1).map(({ timeUs }, index) => timeUs - (asked[index]?.timeUs ?? 0));
     expect(asked.length).toBeGreaterThan(7);
     expect(Math.max(...gapsUs)).toBeLessThan(450_000);
     const last = asked.filter(({ timeUs, f }) => f === 'read' && timeUs > untilUs - 200_000);

@@ -14,9 +14,9 @@ const LAGGARDS = { name: 'partition', options: { ...STEP, shape: 'follower-minor
 
 function run(episodes: RunOptions['nemeses'][], others: Partial<RunOptions> = {}): RunOptions {
   const nemeses = episodes.flatMap((steps, episode) =>
-    steps.map(({ name, options }, place) => ({
+    steps.map(({ name, options }, index) => ({
       name,
-      options: { ...options, ...(place === 0 && { after: 'calm' }), episode: String(episode + 1) },
+      options: { ...options, ...(index === 0 && { after: 'calm' }), episode: String(episode + 1) },
     })),
   );
   const load = { rate: 4, concurrency: 20, workloadOptions: { keys: '2' } };
@@ -42,7 +42,7 @@ it('a cut moves from leader to leader without a gap, until each node has led', (
   expect(faults.map(({ phase }) => phase).join(' ')).toBe(`inject ${'inject heal '.repeat(5)}heal`);
   const cutOff = faults.filter(({ phase }) => phase === 'inject').flatMap(({ fault }) => mostHitBy(fault));
   expect(new Set(cutOff).size).toBe(3);
-  expect(cutOff.filter((node, place) => node === cutOff[place - 1])).toEqual([]);
+  expect(cutOff.filter((node, index) => node === cutOff[index - 1])).toEqual([]);
 });
 
 it('several leaders of an episode get updates once they are cut off', () => {

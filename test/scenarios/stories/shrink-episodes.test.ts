@@ -24,9 +24,9 @@ const KILL = { name: 'kill', options: { target: 'all', duration: '100ms' } };
 const FULL = { name: 'disk', options: { kind: 'full', target: 'leader', duration: '500ms' } };
 
 async function shrunk(mutant: string, failure: Failure, faults: RunOptions['nemeses'], more: Partial<RunOptions> = {}) {
-  const nemeses = faults.map(({ name, options }, place) => ({
+  const nemeses = faults.map(({ name, options }, index) => ({
     name,
-    options: { ...options, rounds: '1', interval: '200ms', episode: String(place + 1) },
+    options: { ...options, rounds: '1', interval: '200ms', episode: String(index + 1) },
   }));
   const options = runOptions({
     system: 'raft',

@@ -66,8 +66,8 @@ describe.skipIf(isSkipped)("a behaviour from TLC's simulation", { timeout: 60_00
     const events = await simulate(spec, temporaryFolder(), 25);
     expect(await checked(spec, events)).toMatchObject({ verdict: 'valid' });
     const at = Math.floor(events.length * 0.6);
-    const changed = events.map((event, place) =>
-      place === at ? { ...event, state: withOneValueChanged(event.state) } : event,
+    const changed = events.map((event, index) =>
+      index === at ? { ...event, state: withOneValueChanged(event.state) } : event,
     );
     const { anomalies } = await checked(spec, changed);
     expect(anomalies).toMatchObject([{ kind: 'other-state', title: expect.stringContaining(`line ${at + 1}:`) }]);

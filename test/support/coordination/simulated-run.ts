@@ -15,8 +15,8 @@ class Agenda {
   nowUs: Micros = 0;
 
   at(atUs: Micros, act: () => void): void {
-    const place = this.due.findLastIndex((each) => each.atUs <= atUs) + 1;
-    this.due.splice(place, 0, { atUs, act });
+    const index = this.due.findLastIndex((each) => each.atUs <= atUs) + 1;
+    this.due.splice(index, 0, { atUs, act });
   }
 
   run(): void {

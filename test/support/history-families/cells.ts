@@ -87,10 +87,10 @@ class Cells<Input extends CellInput> implements SequentialObject<Input, Scalar> 
   }
 
   draw(random: Random, serial: number, update: boolean): Input {
-    const place = this.keys.length === 1 ? 0 : random.int(0, this.keys.length - 1);
-    const key = this.keys[place];
+    const index = this.keys.length === 1 ? 0 : random.int(0, this.keys.length - 1);
+    const key = this.keys[index];
     const kind = update ? READS + random.float() * (1 - READS) : random.float();
-    if (kind < READS) return this.reads[place] as Input;
+    if (kind < READS) return this.reads[index] as Input;
     const value = this.shape.values === 'few' ? random.int(1, FEW) : serial;
     if (kind >= READS + this.casShare) return this.shared(`${key?.key} ${value}`, () => this.words.write(key, value));
     const expected = this.expected(random, key, serial);

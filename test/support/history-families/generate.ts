@@ -59,8 +59,8 @@ function spoil<Input, Output>(
   target: number,
   random: Random,
 ): void {
-  const places = [...window.keys()];
-  for (const index of [...places.slice(target), ...places.slice(0, target).reverse()]) {
+  const indexes = [...window.keys()];
+  for (const index of [...indexes.slice(target), ...indexes.slice(0, target).reverse()]) {
     if (window[index]?.return === undefined) continue;
     const spoilt = subject.spoilt(window, index, fault, random);
     if (spoilt === undefined) continue;

@@ -17,18 +17,18 @@ export class TimeQueue {
 
   push(time: number, item: number): void {
     const { times, items } = this;
-    let place = times.length;
+    let index = times.length;
     times.push(time);
     items.push(item);
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       if ((times[parent] as number) <= time) break;
-      times[place] = times[parent] as number;
-      items[place] = items[parent] as number;
-      place = parent;
+      times[index] = times[parent] as number;
+      items[index] = items[parent] as number;
+      index = parent;
     }
-    times[place] = time;
-    items[place] = item;
+    times[index] = time;
+    items[index] = item;
   }
 
   /** The item with the earliest time. The queue must not be empty. */
@@ -39,16 +39,16 @@ export class TimeQueue {
     const item = items.pop() as number;
     const size = times.length;
     if (size === 0) return first;
-    let place = 0;
-    for (let child = 1; child < size; child = 2 * place + 1) {
+    let index = 0;
+    for (let child = 1; child < size; child = 2 * index + 1) {
       if (child + 1 < size && (times[child + 1] as number) < (times[child] as number)) child++;
       if ((times[child] as number) >= time) break;
-      times[place] = times[child] as number;
-      items[place] = items[child] as number;
-      place = child;
+      times[index] = times[child] as number;
+      items[index] = items[child] as number;
+      index = child;
     }
-    times[place] = time;
-    items[place] = item;
+    times[index] = time;
+    items[index] = item;
     return first;
   }
 }

@@ -304,11 +304,14 @@ it.each([
   ['node-not-back', 0],
   ['undecided', 0],
   ['harness', 0],
-] as const)('in the simulator, a certification repeats a run that is unknown as %s %i times', async (reason, times) => {
-  let runs = 0;
-  const { record } = await certify(
-    SMALL,
-    await smallEnvironment({ pool: imaginaryPool(1, () => (++runs === 2 ? reason : 'valid')) }),
-  );
-  expect([runs, record.verdict]).toEqual([4 + times, times > 0 ? 'valid' : 'unknown']);
-});
+] as const)(
+  'in the simulator, a certification repeats a run that is unknown for the reason %s %i times',
+  async (reason, times) => {
+    let runs = 0;
+    const { record } = await certify(
+      SMALL,
+      await smallEnvironment({ pool: imaginaryPool(1, () => (++runs === 2 ? reason : 'valid')) }),
+    );
+    expect([runs, record.verdict]).toEqual([4 + times, times > 0 ? 'valid' : 'unknown']);
+  },
+);

@@ -12,9 +12,9 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 const MINUTE = 60_000;
 const EPISODES = 8;
 
-const nemeses = Array.from({ length: EPISODES }, (_, place) => ({
+const nemeses = Array.from({ length: EPISODES }, (_, index) => ({
   name: 'kill',
-  options: { episode: `${place + 1}` },
+  options: { episode: `${index + 1}` },
 }));
 const requestOf = (number: number): RunRequest => ({
   title: `run ${number}`,
@@ -48,8 +48,8 @@ function estimatesOf({ episodesMs, kind, budgetMs }: Played): (Estimate & { atMs
     { signal: new AbortController().signal, onEstimate: (estimate) => told.push({ ...estimate, atMs: nowMs }) },
     () => (kind === 'hunt with --runs' ? episodesMs.length / EPISODES - runs : Number.POSITIVE_INFINITY),
   );
-  for (const [place, ms] of episodesMs.entries()) {
-    const [request, begun] = [requestOf(runs), (place % EPISODES) + 1];
+  for (const [index, ms] of episodesMs.entries()) {
+    const [request, begun] = [requestOf(runs), (index % EPISODES) + 1];
     if (begun === 1) keeper.began(request);
     const progress = { phase: 'load', elapsedUs: 1, totalUs: 1, ok: 0, fail: 0, info: 0, faults: [] } as const;
     for (let tenth = 0; tenth < 10; tenth++) {

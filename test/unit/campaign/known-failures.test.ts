@@ -102,7 +102,7 @@ describe('known failures', () => {
     };
     const whole = await runsOf({});
     expect(whole.slice(-50).filter(kills).length).toBeLessThan(0.7 * whole.slice(0, 50).filter(kills).length);
-    expect(await runsOf({ shard: { index: 2, of: 4 } })).toEqual(whole.filter((_, place) => place % 4 === 1));
+    expect(await runsOf({ shard: { index: 2, of: 4 } })).toEqual(whole.filter((_, index) => index % 4 === 1));
   });
 
   inTurn(it)('limit the time of the runs of a hunt, once it knows how long they take', async () => {

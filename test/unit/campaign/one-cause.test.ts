@@ -35,13 +35,13 @@ type Episode = readonly [Fault | Fault[], ...rules: string[]];
 function runWith(...episodes: Episode[]): RunRecord {
   const circumstances = new Circumstances();
   const checks = episodes.flatMap(([faults, ...rules], episode) => {
-    for (const [place, fault] of [faults].flat().entries()) {
-      const event = { ...FAULT, id: 10 * episode + place, nemesis: fault.kind, fault };
+    for (const [index, fault] of [faults].flat().entries()) {
+      const event = { ...FAULT, id: 10 * episode + index, nemesis: fault.kind, fault };
       circumstances.observe({ ...event, phase: 'inject', timeUs: episode * 1e7 });
-      circumstances.observe({ ...event, phase: 'heal', timeUs: episode * 1e7 + 1e6 + place });
+      circumstances.observe({ ...event, phase: 'heal', timeUs: episode * 1e7 + 1e6 + index });
     }
-    return rules.map((kind, place): CheckResult => {
-      const anomaly = { ...ANOMALY, kind, fromUs: episode * 1e7 + 2e6 + place };
+    return rules.map((kind, index): CheckResult => {
+      const anomaly = { ...ANOMALY, kind, fromUs: episode * 1e7 + 2e6 + index };
       const checker = kind === 'panic' ? 'crashes' : kind;
       return { checker, verdict: 'invalid', summary: '', facts: {}, anomalies: [anomaly] };
     });
@@ -70,9 +70,9 @@ describe('rules that a hunt has seen broken', () => {
 
   it('are one without any fault if one node breaks them within a second', () => {
     const groupsAt = (...steps: [node: string, fromUs: number][]) => {
-      const checks = steps.map(([node, fromUs], place) => ({
-        ...runWith([[], `Rule${place}`]).checks[0],
-        anomalies: [{ ...ANOMALY, kind: `Rule${place}`, nodes: [node], fromUs }],
+      const checks = steps.map(([node, fromUs], index) => ({
+        ...runWith([[], `Rule${index}`]).checks[0],
+        anomalies: [{ ...ANOMALY, kind: `Rule${index}`, nodes: [node], fromUs }],
       }));
       return groupsOf({ verdict: 'invalid', checks } as unknown as RunRecord);
     };
@@ -205,7 +205,7 @@ describe('the known failures that a hunt offers', () => {
       runWith([KILL, 'panic', 'CommitFell']),
     ];
     for (const some of [[0], [1], [0, 1], [1, 2], [0, 1, 2]]) {
-      const own = runs.filter((_, place) => some.includes(place));
+      const own = runs.filter((_, index) => some.includes(index));
       expect(own.flatMap((run) => newIn(run, huntOf(...own)))).toEqual([]);
     }
   });

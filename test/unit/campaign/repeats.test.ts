@@ -4,7 +4,7 @@ import { TimeBudget } from '../../../src/campaign/time-budget.js';
 
 it('without a budget, the first run of guests and every twentieth are checked for determinism', () => {
   const checks = new SpotChecks(new TimeBudget({}));
-  const numbers = Array.from({ length: 45 }, (_, place) => (checks.take() === undefined ? [] : place + 1));
+  const numbers = Array.from({ length: 45 }, (_, index) => (checks.take() === undefined ? [] : index + 1));
   expect(numbers.flat()).toEqual([1, 20, 40]);
 });
 

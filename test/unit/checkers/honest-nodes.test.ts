@@ -108,7 +108,7 @@ async function judged(
 const markOf = (check: CheckResult | undefined) => check?.anomalies[0]?.kind ?? check?.caveat ?? check?.verdict;
 
 describe('the status of a node', () => {
-  const falls = [5, 5, 1, 1].map((term, place) => says(2 + place, 'n1', { term }));
+  const falls = [5, 5, 1, 1].map((term, index) => says(2 + index, 'n1', { term }));
   const markAfter = async (events: RunEvent[], durable = false) =>
     markOf((await judged(events, { byzantine: { traitors: 1, durable } }))['reported-status']);
 
@@ -134,7 +134,7 @@ describe('the status of a node', () => {
 
   it('shows that honest nodes differ, although they have stopped at different indexes', async () => {
     const stops = (node: string, ...digests: string[]) => {
-      const applied = digests.map((digest, place) => ({ index: place + 1, digest }));
+      const applied = digests.map((digest, index) => ({ index: index + 1, digest }));
       return [says(2, node, { applied }), says(3, node, { applied })];
     };
     const others = [...betrays(1), ...stops('n1', 'x', 'y'), ...stops('n2', 'a', 'b'), ...stops('n4', 'a')];
@@ -197,7 +197,7 @@ describe('at rest', () => {
     const changed = { n1: { up: false }, n2: honest, n3: honest, n4: honest };
     const polls = Array.from(
       { length: 20 },
-      (_, place) => ({ kind: 'statuses', timeUs: (5 + place) * 1e6, changed }) as const,
+      (_, index) => ({ kind: 'statuses', timeUs: (5 + index) * 1e6, changed }) as const,
     );
     const later: LivenessEvent[] = [{ kind: 'rest', timeUs: 4e6 }, ...polls, { kind: 'rested', timeUs: 30e6 }];
     return (await judged(history, { later }))['at-rest'];
@@ -250,7 +250,7 @@ describe('a traitor', () => {
   it('ends the check of written steps, which says so', async () => {
     // Any checker will do in place of a specification.
     const steps = () => untilTreason(reportedStatus());
-    const falls = [5, 5, 1, 1].map((term, place) => says(2 + place, 'n2', { term }));
+    const falls = [5, 5, 1, 1].map((term, index) => says(2 + index, 'n2', { term }));
     expect(await resultOf(steps(), [turns(3.5, 'n1'), ...falls])).toMatchObject({ caveat: 'not-judged' });
     expect(await resultOf(steps(), [turns(9, 'n1'), ...falls])).toMatchObject({ verdict: 'invalid' });
   });

@@ -9,7 +9,7 @@ import { Random } from '../../../src/core/kernel/random.js';
  * a leader, `?` a node without a role, and `-` is no answer.
  */
 function judge(lines: readonly string[], change = (status: NodeStatus): NodeStatus => status): CheckResult {
-  const events = lines.flatMap((line, place) =>
+  const events = lines.flatMap((line, position) =>
     line
       .trim()
       .split(/ +/)
@@ -19,7 +19,7 @@ function judge(lines: readonly string[], change = (status: NodeStatus): NodeStat
         const status = term
           ? change({ up: true, ...role, term: Number(term), commitIndex: Number(index) })
           : { up: false };
-        return { kind: 'status', timeUs: poll * 250_000 + place * 70_000, node: `n${place + 1}`, status };
+        return { kind: 'status', timeUs: poll * 250_000 + position * 70_000, node: `n${position + 1}`, status };
       }),
   );
   const checker = reportedStatus();

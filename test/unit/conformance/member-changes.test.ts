@@ -35,7 +35,7 @@ const changed = (fewestVoters: number, ...wiped: string[]): MemberChanges => ({
 });
 
 async function inLogs(steps: readonly Step[], memberChanges?: MemberChanges): Promise<CheckResult> {
-  const numbered = steps.map((step, place): LogStep => ({ ...step, line: place + 1 }));
+  const numbered = steps.map((step, index): LogStep => ({ ...step, line: index + 1 }));
   const system = { ...etcd, logSteps: () => ({ recorded: RECORDED, steps: numbered }) };
   const logs = new Map(NODES.map((node) => [node, { lines: [], isCutOff: false }]));
   return checkServerLogs({ system, systemOptions: {}, nodes: NODES, logs, memberChanges }) as CheckResult;

@@ -33,8 +33,8 @@ it('a log is the same as an array that is copied, whatever was made from it sinc
         expect(entryAt(log, log.length + 1)).toBeUndefined();
         for (const [other, otherTwin] of versions) {
           const known = Math.min(Math.max(firstKnown(log), firstKnown(other)) - 1, log.length, other.length);
-          const place = [...Array(70).keys()].find((each) => each >= known && twin[each] !== otherTwin[each]);
-          expect(firstDifference(log, other, 70, Object.is)).toBe(place === undefined ? undefined : place + 1);
+          const index = [...Array(70).keys()].find((each) => each >= known && twin[each] !== otherTwin[each]);
+          expect(firstDifference(log, other, 70, Object.is)).toBe(index === undefined ? undefined : index + 1);
         }
       }
     }),

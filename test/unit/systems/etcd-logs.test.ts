@@ -16,7 +16,7 @@ function recorded(): Map<string, string[]> {
 
 /** The line of a node's log with this text. Fails if there is not exactly one. */
 function lineOf(lines: readonly string[] | undefined, text: string): number {
-  const found = [...(lines ?? []).entries()].filter(([, line]) => line.includes(text)).map(([place]) => place);
+  const found = [...(lines ?? []).entries()].filter(([, line]) => line.includes(text)).map(([index]) => index);
   expect(found).toHaveLength(1);
   return found[0] ?? -1;
 }
@@ -25,8 +25,8 @@ function edited(node: string, edits: readonly (readonly [from: string, to: strin
   const logs = recorded();
   const lines = logs.get(node) ?? [];
   for (const [from, to] of edits) {
-    const place = lineOf(lines, from);
-    lines[place] = lines[place]?.replace(from, to) ?? '';
+    const index = lineOf(lines, from);
+    lines[index] = lines[index]?.replace(from, to) ?? '';
   }
   return logs;
 }
@@ -37,7 +37,7 @@ function check(
   memberChanges?: MemberChanges,
 ) {
   const timed = [...logs].map(([node, texts]) => {
-    const lines = texts.map((text, place) => ({ text, timeUs: 1000 * place }));
+    const lines = texts.map((text, index) => ({ text, timeUs: 1000 * index }));
     return [node, { lines, isCutOff: cutOff.includes(node) }] as const;
   });
   const result = checkServerLogs({
@@ -83,18 +83,18 @@ describe('the logs of etcd as a trace of Raft', () => {
     const logs = recorded();
     const lines = logs.get('n2') ?? [];
     const vote = `vote: 0] cast MsgVote for ${N1} [logterm: 2, index: 140] at term 6`;
-    const place = lineOf(lines, vote);
+    const index = lineOf(lines, vote);
     lines.splice(
-      place + 1,
+      index + 1,
       0,
-      (lines[place] ?? '').replace(`for ${N1}`, `for ${N3}`).replace('vote: 0', `vote: ${N1}`),
+      (lines[index] ?? '').replace(`for ${N1}`, `for ${N3}`).replace('vote: 0', `vote: ${N1}`),
     );
     const { verdict, anomalies, summary } = check(logs);
     expect(verdict).toBe('invalid');
     expect(anomalies.map(({ kind }) => kind)).toEqual(['VoteOnce']);
     expect(summary).toMatch(/^The servers' logs show a violation of Raft \(VoteOnce\): n2 voted for n3 /);
-    expect(anomalies[0]?.story[0]).toContain(`nodes/n2.log, line ${place + 2}, at 0.0${place + 1} s)`);
-    expect(anomalies[0]?.fromUs).toBe(1000 * (place + 1));
+    expect(anomalies[0]?.story[0]).toContain(`nodes/n2.log, line ${index + 2}, at 0.0${index + 1} s)`);
+    expect(anomalies[0]?.fromUs).toBe(1000 * (index + 1));
   });
 
   it('finds a vote that two candidates received', () => {
@@ -110,9 +110,9 @@ describe('the logs of etcd as a trace of Raft', () => {
   it('finds two leaders in a term', () => {
     const logs = recorded();
     const lines = logs.get('n2') ?? [];
-    const place = lineOf(lines, `${N2} became candidate at term 5`);
-    lines[place] = (lines[place] ?? '').replace('term 5', 'term 6');
-    lines.splice(place + 1, 0, (lines[place] ?? '').replace('candidate', 'leader'));
+    const index = lineOf(lines, `${N2} became candidate at term 5`);
+    lines[index] = (lines[index] ?? '').replace('term 5', 'term 6');
+    lines.splice(index + 1, 0, (lines[index] ?? '').replace('candidate', 'leader'));
     const { verdict, anomalies } = check(logs);
     expect(verdict).toBe('invalid');
     expect(anomalies.map(({ kind }) => kind)).toContain('ElectionSafety');

@@ -28,7 +28,7 @@ function checkLogs(reword: (text: string) => string, edits: readonly Edit[]) {
     for (const { line, from, to } of edits.filter((edit) => edit.node === node)) {
       const found = [...texts.entries()].filter(([, text]) => text.includes(`${STREAM}] ${line}`));
       expect(found).toHaveLength(1);
-      for (const [place, text] of found) texts[place] = text.replace(from, to);
+      for (const [index, text] of found) texts[index] = text.replace(from, to);
     }
     return [
       node,

@@ -99,7 +99,7 @@ export function twice(steps: DirectedSchedule): DirectedSchedule {
 /** The schedule without the steps that {@link twice} has added. */
 export function once(schedule: DirectedSchedule): DirectedSchedule {
   return schedule.filter(
-    ({ rounds, options }, place) => rounds !== 0 || schedule.findIndex((each) => each.options === options) === place,
+    ({ rounds, options }, index) => rounds !== 0 || schedule.findIndex((each) => each.options === options) === index,
   );
 }
 

@@ -176,7 +176,7 @@ function slowDisk(kinds: readonly FaultKind[]): DirectedNemesis[] {
 }
 
 function beginning(steps: DirectedSchedule): DirectedSchedule {
-  return steps.map((each, place) => (place === 0 ? withOptions(each, { after: 'calm' }) : each));
+  return steps.map((each, index) => (index === 0 ? withOptions(each, { after: 'calm' }) : each));
 }
 
 /** Long enough for some operations under the fault. */
@@ -225,7 +225,7 @@ function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSched
   const first = beginning([
     ...pile,
     ...slowDisk(kinds),
-    ...deposing.map((kind, place) => (place === 0 ? step(kind, { after: 'fault', until: 'served' }, PAUSED) : CUT_OFF)),
+    ...deposing.map((kind, index) => (index === 0 ? step(kind, { after: 'fault', until: 'served' }, PAUSED) : CUT_OFF)),
     ...(upgrade.length > 0 ? [...upgrade, ...slowDisk(kinds)] : []),
     ...firstRow.map(onSameNode),
   ]);

@@ -80,9 +80,9 @@ export function successions(random: Random): DirectedSchedule[] {
 /** Each step is an object of its own, because a run takes a nemesis only once. */
 function asScenario(steps: DirectedSchedule): DirectedSchedule {
   return steps.map(
-    (step, place): DirectedNemesis => ({
+    (step, index): DirectedNemesis => ({
       ...step,
-      options: { ...step.options, ...(place === 0 && { after: 'calm' }) },
+      options: { ...step.options, ...(index === 0 && { after: 'calm' }) },
     }),
   );
 }

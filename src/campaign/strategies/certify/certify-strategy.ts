@@ -227,6 +227,6 @@ export class CertifyStrategy implements Strategy {
  * small budget tries many workloads, nemeses and backends.
  */
 function broadFirst(steps: readonly CampaignStep[], seed: number): CampaignStep[] {
-  const place = ({ title }: CampaignStep) => hash32(title, seed % 0x1_0000_0000);
-  return steps.toSorted((left, right) => left.repetition - right.repetition || place(left) - place(right));
+  const rank = ({ title }: CampaignStep) => hash32(title, seed % 0x1_0000_0000);
+  return steps.toSorted((left, right) => left.repetition - right.repetition || rank(left) - rank(right));
 }

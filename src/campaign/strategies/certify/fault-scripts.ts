@@ -45,7 +45,7 @@ export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: nu
   return [
     ...Array.from({ length: runs }, (_, run) => ({
       label: 'each kind of fault',
-      scenarios: faults.filter((_, place) => place % runs === run),
+      scenarios: faults.filter((_, index) => index % runs === run),
     })),
     ...lack.workloads.map((name) => ({
       label: `workload ${name}`,

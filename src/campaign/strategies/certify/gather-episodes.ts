@@ -155,8 +155,8 @@ export class EpisodeGathering {
     record.runs = record.runs.flatMap((run) => {
       if (!isUnfinished(run) || !isInterrupted(run)) return [run];
       // If the stopped run was a repetition, the run with the error comes back.
-      const place = record.replaced?.findLastIndex(({ title }) => title === run.title) ?? -1;
-      return (place >= 0 && record.replaced?.splice(place, 1)) || [];
+      const index = record.replaced?.findLastIndex(({ title }) => title === run.title) ?? -1;
+      return (index >= 0 && record.replaced?.splice(index, 1)) || [];
     });
     return record.runs.filter(isUnfinished);
   }

@@ -79,7 +79,7 @@ export function serverRunsOf(profile: ProfileName, servers: Servers): ServerRun[
   const { seeds } = SERVER_EFFORTS[profile];
   const rank = ({ label }: Pick<ServerRun, 'label'>) => (ORDER.includes(label) ? ORDER.indexOf(label) : ORDER.length);
   return servers.workloads
-    .flatMap((workload, place) => runsOfWorkload(profile, servers, workload, place))
+    .flatMap((workload, index) => runsOfWorkload(profile, servers, workload, index))
     .sort((left, right) => rank(left) - rank(right))
     .flatMap((run) => Array.from({ length: seeds }, (_, repetition) => ({ ...run, repetition })));
 }
@@ -88,7 +88,7 @@ function runsOfWorkload(
   profile: ProfileName,
   servers: Servers,
   workload: Workload,
-  place: number,
+  index: number,
 ): Omit<ServerRun, 'repetition'>[] {
   const { system, nodes, abilities, catalogue, isSimulated } = servers;
   const effort = SERVER_EFFORTS[profile];
@@ -120,15 +120,15 @@ function runsOfWorkload(
     faults: (calibration: Calibration, random: Random) =>
       played([deposing], calibration, random, calmMsOf(hasTransactions, calibration)),
   };
-  if (place > 0 && originOf(workload) !== 'folder' && !effort.everyWorkload) {
-    const some = scripted('some classic sequences', () => [deposing, standard[place % standard.length] ?? []]);
+  if (index > 0 && originOf(workload) !== 'folder' && !effort.everyWorkload) {
+    const some = scripted('some classic sequences', () => [deposing, standard[index % standard.length] ?? []]);
     return hasTransactions || some.length === 0 ? [fast] : some;
   }
 
   const able = usualNemeses(catalogue)
     .map((nemesis) => ({ nemesis, ...supportOf(nemesis, nemesis.options.parse({}), abilities) }))
     .filter((each) => each.kinds.length > 0);
-  const runsEach = effort.eachNemesis && (place === 0 || !workload.onlyTogether);
+  const runsEach = effort.eachNemesis && (index === 0 || !workload.onlyTogether);
   const alone = able.filter(
     (each) => runsEach || originOf(each.nemesis) !== 'assay' || each.kinds.some((kind) => !kinds.includes(kind)),
   );
@@ -163,9 +163,9 @@ function drawSteps(steps: DirectedSchedule, tempo: number, random: Random, calmM
   const drawn = steps.map((step) => drawNemesis(step, random, { tempo }));
   const sumMs = drawn.reduce((sum, { durationMs, intervalMs }) => sum + durationMs + intervalMs, calmMs);
   return {
-    nemeses: drawn.map(({ name, options }, place) => ({
+    nemeses: drawn.map(({ name, options }, index) => ({
       name,
-      options: { ...options, ...(place === 0 && calmMs > 0 && { interval: asMs(calmMs) }) },
+      options: { ...options, ...(index === 0 && calmMs > 0 && { interval: asMs(calmMs) }) },
     })),
     timeLimitMs: Math.max(LEAST_MS, 1000 * Math.floor(sumMs / 1000)),
   };

@@ -38,8 +38,8 @@ export class Avoidance {
 
   /** Often leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
   async of(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
-    const known = (this.record.known?.failures ?? []).flatMap((entry, place) => {
-      const alike = this.culpritsFor(number).filter(({ failure }) => failure === `${KNOWN}${place + 1}`);
+    const known = (this.record.known?.failures ?? []).flatMap((entry, index) => {
+      const alike = this.culpritsFor(number).filter(({ failure }) => failure === `${KNOWN}${index + 1}`);
       return triggersOfKnown(entry, alike, episodesIn(drawn) > 0);
     });
     const shares = new Map([
@@ -83,19 +83,19 @@ export class Avoidance {
   private blame(number: number, run: RunSummary): void {
     const { failures, later = [], known = [], failureOccurrences = [], knownCounts = [], options } = run;
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
-    const names = [...seen.map(nameOf), ...known.map((place) => `${KNOWN}${place + 1}`)];
+    const names = [...seen.map(nameOf), ...known.map((index) => `${KNOWN}${index + 1}`)];
     // What follows from another failure has no trigger of its own.
     const allCounts = [
       ...seen
-        .map((_, place) => failureOccurrences[place])
+        .map((_, index) => failureOccurrences[index])
         .map((each) => (each && causeAmong(each, failureOccurrences) ? undefined : each)),
-      ...known.map((entry, place) => (this.record.known?.failures[entry]?.after ? undefined : knownCounts[place])),
+      ...known.map((entry, index) => (this.record.known?.failures[entry]?.after ? undefined : knownCounts[index])),
     ];
-    for (const [place, failure] of names.entries()) {
+    for (const [index, failure] of names.entries()) {
       const { culprits = [] } = this.hunt.state;
       const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
       if (alike.length >= CULPRITS.most) continue;
-      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, options, allCounts[place])];
+      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, options, allCounts[index])];
     }
   }
 }

@@ -4,7 +4,7 @@ import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { again, type Drawn } from '../../drawing/fresh-run.js';
-import { placeInTable, weighted } from '../../drawing/swarm.js';
+import { positionInTable, weighted } from '../../drawing/swarm.js';
 import type { RunSummary } from '../../run-summary.js';
 import { Avoidance } from './avoidance.js';
 import { causesOf, hasCause } from './causes.js';
@@ -108,7 +108,7 @@ export class RunSearch implements Search {
     const random = new Random(seed).fork('avoided');
     const own = random.fork('assertions');
     const followed = own.chance(AFTER_ASSERTIONS) && (await followAssertion(drawer, leads, own, seed));
-    let drawn = followed ? again(followed) : await this.draw(leads, seed, placeInTable(number, options.seed));
+    let drawn = followed ? again(followed) : await this.draw(leads, seed, positionInTable(number, options.seed));
     for (let redraw = 1; redraw <= MOST_REDRAWS; redraw++) {
       const mayRepeat = hasCause(drawn.run, causes) && random.chance(AVOIDED);
       // A run has too few faults to lose one.

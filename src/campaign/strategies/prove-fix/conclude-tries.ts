@@ -72,8 +72,8 @@ export function mergeTries(shards: readonly CampaignRecord[]): TriedFailure[] | 
   const once = (tries: NumberedTry[]) => [
     ...new Map(tries.map((each) => [`${each.kind} ${each.number}`, each])).values(),
   ];
-  return shards[0]?.proof?.tried?.map((first, place) => {
-    const all = shards.flatMap(({ proof }) => proof?.tried?.[place] ?? []);
+  return shards[0]?.proof?.tried?.map((first, index) => {
+    const all = shards.flatMap(({ proof }) => proof?.tried?.[index] ?? []);
     const assumed = all.find((each) => each.assumed)?.assumed;
     const joined = {
       ...first,

@@ -155,8 +155,8 @@ class RepeatStrategy implements Strategy {
     private readonly catalogue: CampaignEnvironment['catalogue'],
   ) {
     this.population = plan.failure.population
-      .map((run, index) => ({ run, place: hash32(`${index} ${run.seed}`, plan.seed) }))
-      .sort((left, right) => left.place - right.place)
+      .map((run, index) => ({ run, rank: hash32(`${index} ${run.seed}`, plan.seed) }))
+      .sort((left, right) => left.rank - right.rank)
       .map(({ run }) => run);
   }
 

@@ -69,9 +69,9 @@ export class NumberSet {
 function toggle(node: Node | undefined, index: number, shift: number): Node {
   if (shift < WORD) return (((node as number | undefined) ?? 0) ^ (1 << (index & 31))) | 0;
   const branch = node === undefined ? [] : (node as Branch).slice();
-  const place = (index >>> shift) & 31;
-  while (branch.length < place) branch.push(undefined);
-  branch[place] = toggle(branch[place], index, shift - WIDTH);
+  const position = (index >>> shift) & 31;
+  while (branch.length < position) branch.push(undefined);
+  branch[position] = toggle(branch[position], index, shift - WIDTH);
   return branch;
 }
 
@@ -79,7 +79,7 @@ function same(left: Node | undefined, right: Node | undefined): boolean {
   if (left === right) return true;
   if (typeof left === 'number' || typeof right === 'number') return (left ?? 0) === (right ?? 0);
   const length = Math.max(left?.length ?? 0, right?.length ?? 0);
-  for (let place = 0; place < length; place++) if (!same(left?.[place], right?.[place])) return false;
+  for (let index = 0; index < length; index++) if (!same(left?.[index], right?.[index])) return false;
   return true;
 }
 

@@ -10,13 +10,13 @@ export class EarliestReturn {
 
   push(op: number): void {
     const { heap } = this;
-    let place = heap.length;
+    let index = heap.length;
     heap.push(op);
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
-      if (this.at(parent) <= this.at(place)) return;
-      this.swap(place, parent);
-      place = parent;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
+      if (this.at(parent) <= this.at(index)) return;
+      this.swap(index, parent);
+      index = parent;
     }
   }
 
@@ -25,19 +25,19 @@ export class EarliestReturn {
     const last = heap.pop();
     if (last === undefined || heap.length === 0) return;
     heap[0] = last;
-    for (let place = 0; ; ) {
-      let least = place;
-      if (this.at(2 * place + 1) < this.at(least)) least = 2 * place + 1;
-      if (this.at(2 * place + 2) < this.at(least)) least = 2 * place + 2;
-      if (least === place) return;
-      this.swap(place, least);
-      place = least;
+    for (let index = 0; ; ) {
+      let least = index;
+      if (this.at(2 * index + 1) < this.at(least)) least = 2 * index + 1;
+      if (this.at(2 * index + 2) < this.at(least)) least = 2 * index + 2;
+      if (least === index) return;
+      this.swap(index, least);
+      index = least;
     }
   }
 
-  private at(place: number): number {
-    return place < this.heap.length
-      ? (this.returnRank[this.heap[place] as number] as number)
+  private at(index: number): number {
+    return index < this.heap.length
+      ? (this.returnRank[this.heap[index] as number] as number)
       : Number.POSITIVE_INFINITY;
   }
 

@@ -104,10 +104,10 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
   /** For each position in the order, the earliest time at which it can take effect. It never decreases. */
   const times: number[] = [];
   /**
-   * Operations without an effect, such as repeated adds. Each is inserted later, after position `place` but not before
+   * Operations without an effect, such as repeated adds. Each is inserted later, after `position` but not before
    * its call.
    */
-  const repeated: { readonly place: number; readonly op: number }[] = [];
+  const repeated: { readonly position: number; readonly op: number }[] = [];
   const append = (op: number) => {
     order.push(op);
     times.push(Math.max(times[times.length - 1] ?? -1, called(op)));
@@ -119,7 +119,8 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
     fresh.sort((left, right) => byCall(left.first, right.first));
     for (const { first, adds } of fresh) {
       append(first);
-      for (const op of adds) if (op !== first && returned(op) !== NEVER) repeated.push({ place: order.length - 1, op });
+      for (const op of adds)
+        if (op !== first && returned(op) !== NEVER) repeated.push({ position: order.length - 1, op });
     }
     const latestAdd = fresh[fresh.length - 1]?.first;
     if (latestAdd !== undefined && called(latestAdd) > latestCall) {
@@ -138,21 +139,21 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
     if (returned(op) < latestCall) return illegal(op, ...proof);
   }
   for (const op of last) append(op);
-  for (const op of idle) repeated.push({ place: -1, op });
+  for (const op of idle) repeated.push({ position: -1, op });
   return { verdict: 'legal', algorithm: ALGORITHM, order: inserted(order, times, repeated, called) };
 }
 
-/** Inserts each operation into the order: after position `place`, at the first position that is not before its call. */
+/** Inserts each operation into the order: after `position`, at the first position that is not before its call. */
 function inserted(
   order: readonly number[],
   times: readonly number[],
-  operations: readonly { readonly place: number; readonly op: number }[],
+  operations: readonly { readonly position: number; readonly op: number }[],
   called: (op: number) => number,
 ): readonly number[] {
   if (operations.length === 0) return order;
   const after = new Map<number, number[]>();
-  for (const { place, op } of operations) {
-    let low = place + 1;
+  for (const { position, op } of operations) {
+    let low = position + 1;
     let high = order.length;
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -164,9 +165,9 @@ function inserted(
     else after.set(low - 1, [op]);
   }
   const result: number[] = [];
-  for (let place = -1; place < order.length; place++) {
-    if (place >= 0) result.push(order[place] as number);
-    const here = after.get(place);
+  for (let position = -1; position < order.length; position++) {
+    if (position >= 0) result.push(order[position] as number);
+    const here = after.get(position);
     if (here) result.push(...here.sort((left, right) => called(left) - called(right)));
   }
   return result;

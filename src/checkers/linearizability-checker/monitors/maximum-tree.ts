@@ -3,16 +3,16 @@ export class MaximumTree {
   private readonly width: number;
   private readonly maxima: Int32Array;
 
-  constructor(places: number) {
+  constructor(length: number) {
     let width = 1;
-    while (width < places) width *= 2;
+    while (width < length) width *= 2;
     this.width = width;
     this.maxima = new Int32Array(2 * width);
   }
 
-  set(place: number, value: number): void {
+  set(index: number, value: number): void {
     const { maxima } = this;
-    let node = this.width + place;
+    let node = this.width + index;
     maxima[node] = value;
     for (; node > 1; node >>= 1) {
       const one = maxima[node] as number;
@@ -23,8 +23,8 @@ export class MaximumTree {
     }
   }
 
-  at(place: number): number {
-    return this.maxima[this.width + place] as number;
+  at(index: number): number {
+    return this.maxima[this.width + index] as number;
   }
 
   /** The index of the greatest number from `from` up to, but not including, `to`; −1 if all are zero. */

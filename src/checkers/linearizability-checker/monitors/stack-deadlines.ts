@@ -22,20 +22,20 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
   const { callRank, returnRank } = history;
   const { events, kinds, partner } = container;
   // Numbers the removed values in the order of the returns of their insertions.
-  const placeOf = new Int32Array(history.size);
+  const positionOf = new Int32Array(history.size);
   const startedBefore = new Int32Array(history.size);
-  let places = 0;
+  let positions = 0;
   for (let index = 0; index < events.length; index++) {
     if ((index & LOOK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
     if (kinds[op] !== Kind.insertion) continue;
-    if ((event & 1) === 0) startedBefore[op] = places;
-    else if ((partner[op] as number) >= 0) placeOf[op] = ++places;
+    if ((event & 1) === 0) startedBefore[op] = positions;
+    else if ((partner[op] as number) >= 0) positionOf[op] = ++positions;
   }
   // Scan backwards in time. When the scan reaches the return of a lost value's push, the Fenwick tree `earliest` holds
   // exactly the values whose pops are called later.
-  const earliest = new Int32Array(places + 1).fill(-1);
+  const earliest = new Int32Array(positions + 1).fill(-1);
   const removalReturn = (op: number) => (op < 0 ? NEVER : (returnRank[partner[op] as number] as number));
   const deadlines: Deadline[] = [];
   let answer = -1;
@@ -48,16 +48,16 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
       if (kind === Kind.removal) {
         const value = partner[op] as number;
         if ((returnRank[value] as number) > (callRank[op] as number)) continue;
-        for (let place = placeOf[value] as number; place <= places; place += place & -place) {
-          if (removalReturn(value) < removalReturn(earliest[place] as number)) earliest[place] = value;
+        for (let position = positionOf[value] as number; position <= positions; position += position & -position) {
+          if (removalReturn(value) < removalReturn(earliest[position] as number)) earliest[position] = value;
         }
       } else if (kind === Kind.emptyAnswer) {
         if (answer < 0 || (returnRank[op] as number) < (returnRank[answer] as number)) answer = op;
       }
     } else if (kind === Kind.insertion && (partner[op] === -1 || returnRank[partner[op] as number] === NEVER)) {
       let below = -1;
-      for (let place = startedBefore[op] as number; place > 0; place -= place & -place) {
-        const value = earliest[place] as number;
+      for (let position = startedBefore[op] as number; position > 0; position -= position & -position) {
+        const value = earliest[position] as number;
         if (removalReturn(value) < removalReturn(below)) below = value;
       }
       const byAnswer = answer < 0 ? NEVER : (returnRank[answer] as number);

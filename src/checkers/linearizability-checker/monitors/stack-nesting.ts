@@ -59,8 +59,8 @@ export function nest(
   const { partner } = container;
   const intervals = intervalsOf(history, container);
   const { values, byCall, endTimes, startedBefore, covered, firstEnd, ownEnd, brief } = intervals;
-  const placeOf = new Int32Array(history.size);
-  for (let place = 0; place < values.length; place++) placeOf[values[place] as number] = place;
+  const positionOf = new Int32Array(history.size);
+  for (let position = 0; position < values.length; position++) positionOf[values[position] as number] = position;
   const removalReturn = (op: number) => {
     const removal = partner[op] as number;
     return removal < 0 ? NEVER : (returnRank[removal] as number);
@@ -110,7 +110,7 @@ export function nest(
     const start = returnRank[values[first] as number] as number;
     for (; called < byCall.length && (callRank[byCall[called] as number] as number) < start; called++) {
       const op = byCall[called] as number;
-      removable.set(placeOf[op] as number, removalReturn(op));
+      removable.set(positionOf[op] as number, removalReturn(op));
     }
     advance(start);
     const end = coverage.firstUncovered(firstEnd[first] as number);
@@ -148,7 +148,7 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
   const endTimes = new Int32Array(count + 1);
   const startedBefore = new Int32Array(count + 1);
   const covered = new Int32Array(count + 1);
-  const placeOf = new Int32Array(history.size);
+  const positionOf = new Int32Array(history.size);
   const brief: number[] = [];
   let [called, started, ends] = [0, 0, 0];
   for (let index = 0; index < events.length; index++) {
@@ -160,7 +160,7 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
         if ((event & 1) === 0 && removalCall(history, container, op) < (callRank[op] as number)) brief.push(op);
       } else if ((event & 1) === 0) byCall[called++] = op;
       else {
-        placeOf[op] = started;
+        positionOf[op] = started;
         firstEnd[started] = ends;
         values[started++] = op;
       }
@@ -171,7 +171,7 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
     const rank = callRank[op] as number;
     if ((returnRank[value] as number) < rank) {
       const end = ends++;
-      ownEnd[placeOf[value] as number] = end;
+      ownEnd[positionOf[value] as number] = end;
       endTimes[end] = rank;
       startedBefore[end] = started;
       covered[end] = started - ends;
@@ -179,7 +179,7 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
   }
   endTimes[ends] = AT_THE_END;
   startedBefore[ends] = started;
-  for (let place = 0; place < count; place++) if (ownEnd[place] === -1) ownEnd[place] = ends;
+  for (let position = 0; position < count; position++) if (ownEnd[position] === -1) ownEnd[position] = ends;
   return {
     values,
     byCall,
@@ -203,13 +203,13 @@ function chainOf(
   const chain = [values[first] as number];
   let reached = ownEnd[first] as number;
   let best = first;
-  for (let place = first + 1; place < (startedBefore[end] as number) && reached < end; place++) {
-    if (taken[place] === 1) continue;
-    if ((returnRank[values[place] as number] as number) > (endTimes[reached] as number)) {
+  for (let position = first + 1; position < (startedBefore[end] as number) && reached < end; position++) {
+    if (taken[position] === 1) continue;
+    if ((returnRank[values[position] as number] as number) > (endTimes[reached] as number)) {
       chain.push(values[best] as number);
       reached = ownEnd[best] as number;
     }
-    if ((ownEnd[place] as number) > (ownEnd[best] as number)) best = place;
+    if ((ownEnd[position] as number) > (ownEnd[best] as number)) best = position;
   }
   if (reached < end) chain.push(values[best] as number);
   return chain;

@@ -225,9 +225,9 @@ export class ObjectSweep {
 
   private insertByReturn(ops: number[], op: number): void {
     const deadline = this.returnRank[op] as number;
-    let place = ops.length;
-    while (place > 0 && (this.returnRank[ops[place - 1] as number] as number) > deadline) place--;
-    ops.splice(place, 0, op);
+    let index = ops.length;
+    while (index > 0 && (this.returnRank[ops[index - 1] as number] as number) > deadline) index--;
+    ops.splice(index, 0, op);
   }
 }
 

@@ -40,7 +40,7 @@ export function placeFailedCas<Value>(
   const { callRank, returnRank } = history;
   const segments = new Segments(history, linearization, updates, pulse);
   const forbidden = new Set(observers.map((observer) => observer.forbidden));
-  const places = new Int32Array(observers.length);
+  const positions = new Int32Array(observers.length);
   let trades = 4 * observers.length + 16;
   for (let moved = true; moved; ) {
     moved = false;
@@ -49,8 +49,8 @@ export function placeFailedCas<Value>(
       if ((index & LOOK) === LOOK) pulse();
       const observer = observers[index] as FailedCas<Value>;
       const called = callRank[observer.op] as number;
-      places[index] = segments.placeOf(observer);
-      if (places[index] !== -1) continue;
+      positions[index] = segments.positionOf(observer);
+      if (positions[index] !== -1) continue;
       if (!segments.postpone(called)) {
         const returned = returnRank[observer.op] as number;
         if (--trades < 0 || !segments.trade(called, returned, forbidden)) return undefined;
@@ -58,7 +58,7 @@ export function placeFailedCas<Value>(
       moved = true;
     }
   }
-  return merge(segments.order, observers, places, callRank, pulse);
+  return merge(segments.order, observers, positions, callRank, pulse);
 }
 
 /** How many segments away to look for a segment that can be moved. */
@@ -94,10 +94,10 @@ class Segments<Value> {
   }
 
   /** The index in the order before which the observer can be inserted; −1 if the current times allow none. */
-  placeOf({ op, forbidden }: FailedCas<Value>): number {
-    const place = countBelow(this.times, this.history.callRank[op] as number);
-    const segment = this.segmentBefore(place);
-    if (this.values[segment] !== forbidden) return place;
+  positionOf({ op, forbidden }: FailedCas<Value>): number {
+    const position = countBelow(this.times, this.history.callRank[op] as number);
+    const segment = this.segmentBefore(position);
+    if (this.values[segment] !== forbidden) return position;
     const next = this.begins[segment + 1];
     if (next === undefined || (this.times[next] as number) > (this.history.returnRank[op] as number)) return -1;
     return next + 1;
@@ -234,55 +234,59 @@ class Segments<Value> {
   }
 
   /** The segment at this index of the order: the last one that begins before the index. */
-  private segmentBefore(place: number): number {
-    return countBelow(this.begins, place, 1) - 1;
+  private segmentBefore(position: number): number {
+    return countBelow(this.begins, position, 1) - 1;
   }
 }
 
 function merge<Value>(
   order: Int32Array,
   observers: readonly FailedCas<Value>[],
-  places: Int32Array,
+  positions: Int32Array,
   callRank: Int32Array,
   pulse: Pulse,
 ): number[] {
-  const sorted = byPlace(observers, places, callRank);
+  const sorted = byPosition(observers, positions, callRank);
   const merged = new Array<number>(order.length + sorted.length);
   let filled = 0;
   let next = 0;
-  for (let place = 0; place <= order.length; place++) {
-    if ((place & LOOK) === 0) pulse();
-    for (; places[sorted[next] as number] === place; next++) {
+  for (let position = 0; position <= order.length; position++) {
+    if ((position & LOOK) === 0) pulse();
+    for (; positions[sorted[next] as number] === position; next++) {
       merged[filled++] = (observers[sorted[next] as number] as FailedCas<Value>).op;
     }
-    if (place < order.length) merged[filled++] = order[place] as number;
+    if (position < order.length) merged[filled++] = order[position] as number;
   }
   return merged;
 }
 
 /**
- * Sorts observers by place, then by call. Insertion sort is fast because they are nearly sorted. If they are not, the
- * standard sort is used.
+ * Sorts observers by position, then by call. Insertion sort is fast because they are nearly sorted. If they are not,
+ * the standard sort is used.
  */
-function byPlace<Value>(observers: readonly FailedCas<Value>[], places: Int32Array, callRank: Int32Array): Int32Array {
+function byPosition<Value>(
+  observers: readonly FailedCas<Value>[],
+  positions: Int32Array,
+  callRank: Int32Array,
+): Int32Array {
   const called = (index: number) => callRank[(observers[index] as FailedCas<Value>).op] as number;
   const sorted = new Int32Array(observers.length);
   let patience = 64 * observers.length;
   for (let index = 0; index < sorted.length; index++) {
-    const place = places[index] as number;
+    const position = positions[index] as number;
     const call = called(index);
     let at = index;
     for (; at > 0; at--) {
       const before = sorted[at - 1] as number;
-      const placeBefore = places[before] as number;
-      if (placeBefore < place || (placeBefore === place && called(before) < call)) break;
+      const positionBefore = positions[before] as number;
+      if (positionBefore < position || (positionBefore === position && called(before) < call)) break;
       sorted[at] = before;
     }
     sorted[at] = index;
     patience -= index - at;
     if (patience < 0) {
       return Int32Array.from(observers.keys()).sort(
-        (left, right) => (places[left] as number) - (places[right] as number) || called(left) - called(right),
+        (left, right) => (positions[left] as number) - (positions[right] as number) || called(left) - called(right),
       );
     }
   }

@@ -3,7 +3,7 @@ import type { Goal, Lack, Pending } from './pending.js';
 
 /** Works through the goals of the last phase in order, and reports what is still pending. */
 export class Convergence {
-  private place = 0;
+  private goalIndex = 0;
   /** The goals that timed out. The first one that is more than a warning ends the phase. */
   readonly lacks: Lack[] = [];
 
@@ -12,13 +12,13 @@ export class Convergence {
   }
 
   observe(event: RestEvent): void {
-    this.goals[this.place]?.observe(event);
+    this.goals[this.goalIndex]?.observe(event);
     this.advance();
   }
 
   /** Undefined once the cluster has converged, or has failed to. */
   pending(): Pending | undefined {
-    return this.goals[this.place]?.pending();
+    return this.goals[this.goalIndex]?.pending();
   }
 
   get failure(): Lack | undefined {
@@ -26,10 +26,10 @@ export class Convergence {
   }
 
   private advance(): void {
-    for (let goal = this.goals[this.place]; goal && !goal.pending(); goal = this.goals[this.place]) {
+    for (let goal = this.goals[this.goalIndex]; goal && !goal.pending(); goal = this.goals[this.goalIndex]) {
       const lack = goal.lack();
       if (lack) this.lacks.push(lack);
-      this.place = this.failure ? this.goals.length : this.place + 1;
+      this.goalIndex = this.failure ? this.goals.length : this.goalIndex + 1;
     }
   }
 }

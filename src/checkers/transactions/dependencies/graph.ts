@@ -135,10 +135,10 @@ export function compressed(
   const keys = new Int32Array(from.length);
   for (let edge = 0; edge < from.length; edge++) {
     if ((edge & LOOK) === 0) pulse();
-    const place = (next[from[edge] as number] as number)++;
-    targets[place] = to[edge] as number;
-    kinds[place] = kind[edge] as number;
-    keys[place] = key[edge] as number;
+    const index = (next[from[edge] as number] as number)++;
+    targets[index] = to[edge] as number;
+    kinds[index] = kind[edge] as number;
+    keys[index] = key[edge] as number;
   }
   return { transactions, vertices, offsets, targets, kinds, keys };
 }

@@ -60,15 +60,15 @@ function shortestPath(size: number, links: readonly Link[], start: number, end: 
   const parents = new Int32Array(size).fill(-1);
   parents[start] = start;
   const reached = [start];
-  for (const place of reached) {
-    if (place === end) {
+  for (const index of reached) {
+    if (index === end) {
       const path = [end];
       while (path[0] !== start) path.unshift(parents[path[0] as number] as number);
       return path;
     }
     for (const [from, to] of links) {
-      if (from !== place || parents[to] !== -1) continue;
-      parents[to] = place;
+      if (from !== index || parents[to] !== -1) continue;
+      parents[to] = index;
       reached.push(to);
     }
   }

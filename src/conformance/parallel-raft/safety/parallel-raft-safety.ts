@@ -267,5 +267,5 @@ function commonItem(one: PlacedEntryRef | undefined, other: PlacedEntryRef): str
 }
 
 function range(from: number, to: number): number[] {
-  return Array.from({ length: Math.max(0, to - from + 1) }, (_, place) => from + place);
+  return Array.from({ length: Math.max(0, to - from + 1) }, (_, position) => from + position);
 }

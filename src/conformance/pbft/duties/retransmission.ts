@@ -186,7 +186,7 @@ export class Retransmission {
     const { view, active, low, checkpoints } = node.state;
     this.statuses++;
     const told = duties.settings.isReference ? readStatus(content) : undefined;
-    const author = duties.cluster.reader.placeOf((content as { readonly replica?: unknown }).replica);
+    const author = duties.cluster.reader.nodeIndexOf((content as { readonly replica?: unknown }).replica);
     if (told === undefined || author < 0) return;
     const before = this.lastStatuses[author];
     // Forget the author's latest STATUS if this one was replayed by a traitor. The replica may ignore the replay or

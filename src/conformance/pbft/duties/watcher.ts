@@ -57,7 +57,7 @@ export function watcherOf(duties: Duties, coverage: PbftCoverage): Watcher<Repli
         if (retransmission.afterSend(message, event.message)) coverage.times.voteSentAgain++;
         if (isStatus) timers.afterStatus();
       } else if (event.name === 'Receive') {
-        const carrier = reader.placeOf(event.from);
+        const carrier = reader.nodeIndexOf(event.from);
         promptness.afterReceive(message, carrier, event.message);
         if (isStatus) retransmission.hearStatus(event.message, carrier);
       }

@@ -80,7 +80,7 @@ export class Mailbox {
           this.hearProof(state, {
             stable: sequence,
             history: digest,
-            signers: { checkpoint: [this.reader.placeOf(replica)], prepared: [] },
+            signers: { checkpoint: [this.reader.nodeIndexOf(replica)], prepared: [] },
           });
         break;
       default: {
@@ -114,8 +114,8 @@ export class Mailbox {
    */
   provenBy({ low }: Replica, message: unknown): { readonly sequence: number; readonly history: string } | undefined {
     const { sequence, digest } = message as { readonly sequence: number; readonly digest: string };
-    const placeOf = (id: unknown): number => this.reader.placeOf(id);
-    const isProof = sequence > low && this.checkpoints.addRelayed({ sequence, digest, message, placeOf });
+    const nodeIndexOf = (id: unknown): number => this.reader.nodeIndexOf(id);
+    const isProof = sequence > low && this.checkpoints.addRelayed({ sequence, digest, message, nodeIndexOf });
     return isProof ? { sequence, history: digest } : undefined;
   }
 

@@ -62,14 +62,14 @@ function viewChangeFor(change: ViewChangeRef, reader: PbftReader): SignedViewCha
     view,
     stable,
     history,
-    replica: reader.placeOf(replica),
+    replica: reader.nodeIndexOf(replica),
     prepared: prepared.map(certificate),
     prePrepared: prePrepared.map(certificate),
     signers: {
       checkpoint: proof.map((vote) =>
-        vote.digest === history && vote.sequence === stable ? reader.placeOf(vote.replica) : NONE,
+        vote.digest === history && vote.sequence === stable ? reader.nodeIndexOf(vote.replica) : NONE,
       ),
-      prepared: prepared.map(({ authors }) => (authors ?? []).map((id) => reader.placeOf(id))),
+      prepared: prepared.map(({ authors }) => (authors ?? []).map((id) => reader.nodeIndexOf(id))),
     },
   };
   converted.set(change, content);

@@ -39,8 +39,8 @@ export class Signatures {
       sequence > 0 ? signers?.checkpoint.find((each) => this.isForged(each, { sequence, history })) : undefined;
     if (author !== undefined)
       return { ...change, forged: `the CHECKPOINT of ${nodeName(author)} for ${sequence} is forged` };
-    for (const [place, claim] of prepared.entries()) {
-      const voter = signers?.prepared[place]?.find((each) => this.isForged(each, claim));
+    for (const [index, claim] of prepared.entries()) {
+      const voter = signers?.prepared[index]?.find((each) => this.isForged(each, claim));
       if (voter === undefined) continue;
       return {
         ...change,

@@ -31,8 +31,8 @@ export function stabilizeCheckpoint(
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined) continue;
-    if (voter !== replica && !replica.checkpointVotes.mayHave(sequence, digest, voter.place)) {
-      const came = replica.checkpointVotes.mismatch(sequence, digest, voter.place);
+    if (voter !== replica && !replica.checkpointVotes.mayHave(sequence, digest, voter.nodeIndex)) {
+      const came = replica.checkpointVotes.mismatch(sequence, digest, voter.nodeIndex);
       const vote = `CHECKPOINT for ${sequence} from ${voter.id}`;
       cluster.report(
         'StableCheckpointCert',

@@ -17,7 +17,7 @@ import {
 
 /** Checks a message that a replica sends. Messages of others that it forwards are not checked. */
 export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
-  if (reader.author !== replica.place) return;
+  if (reader.author !== replica.nodeIndex) return;
   switch (reader.type) {
     case 'PrePrepare':
       vote(cluster, replica, reader, PREPARE_SENT, ACCEPTED, 'pre-prepare');
@@ -171,7 +171,7 @@ function hearRelayedProof(cluster: PbftCluster, replica: Replica, reader: PbftRe
 
 function hearProof(replica: Replica, reader: PbftReader, proof: readonly CheckpointVote[] | undefined): void {
   for (const { sequence, digest, replica: id } of proof ?? []) {
-    const author = reader.placeOf(id);
+    const author = reader.nodeIndexOf(id);
     if (author >= 0 && sequence >= replica.stable) replica.checkpointVotes.add(sequence, digest, author, false);
   }
 }

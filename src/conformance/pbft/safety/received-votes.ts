@@ -31,7 +31,7 @@ export function checkReceived(
   counted: Content,
 ): void {
   const { view, digest } = counted;
-  if (facts.mayHaveHeard(replica, voter.place, view, digest, what)) return;
+  if (facts.mayHaveHeard(replica, voter.nodeIndex, view, digest, what)) return;
   const { sequence } = facts;
   const { entered } = replica;
   const carried = what === PROPOSAL_HEARD && entered.view === view ? entered.proposals.get(sequence) : undefined;
@@ -39,10 +39,10 @@ export function checkReceived(
   // Report nothing for a vote this far ahead: the check does not keep such votes, so this one may have arrived.
   // WatermarksHold already reports that the replica accepted the pre-prepare.
   if (what !== DECISION_HEARD && cluster.window !== undefined && isFarAhead(cluster, replica, sequence)) return;
-  const heard: Content[] = facts.allHeard(replica, voter.place, what);
+  const heard: Content[] = facts.allHeard(replica, voter.nodeIndex, what);
   const came = mismatchOf(counted, carried === undefined ? heard : [{ view, digest: carried }]);
-  const senders = cluster.all.filter(({ place }) =>
-    facts.allHeard(replica, place, what).some((vote) => vote.view === view && vote.digest === digest),
+  const senders = cluster.all.filter(({ nodeIndex }) =>
+    facts.allHeard(replica, nodeIndex, what).some((vote) => vote.view === view && vote.digest === digest),
   );
   const { name, rule } = VOTES[what];
   const vote = `${name} from ${voter.id} for sequence number ${sequence}`;

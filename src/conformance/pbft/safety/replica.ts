@@ -52,7 +52,7 @@ export class Replica {
 
   constructor(
     readonly id: NodeId,
-    readonly place: number,
+    readonly nodeIndex: number,
     /** Whether events of different nodes are in the order in which they happened. Then no event is missing. */
     private readonly inOrder: boolean,
     quorum: number,

@@ -21,7 +21,7 @@ export class Replicas {
     readonly inOrder: boolean,
   ) {
     this.quorums = quorumsOf(ids.length);
-    this.all = ids.map((id, place) => new Replica(id, place, inOrder, this.quorums.quorum));
+    this.all = ids.map((id, nodeIndex) => new Replica(id, nodeIndex, inOrder, this.quorums.quorum));
     this.byName = new Map(this.all.map((replica) => [replica.id, replica]));
   }
 
@@ -29,8 +29,8 @@ export class Replicas {
     return this.all[primaryOf(view, this.all.length)] as Replica;
   }
 
-  at(place: number): Replica | undefined {
-    return this.all[place];
+  at(nodeIndex: number): Replica | undefined {
+    return this.all[nodeIndex];
   }
 
   named(id: NodeId): Replica | undefined {

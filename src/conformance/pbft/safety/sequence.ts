@@ -87,33 +87,33 @@ export class SequenceFacts {
   ) {}
 
   /** Records what `replica` did. */
-  did({ place }: Replica, view: number, digest: string, what: number): void {
-    const known = find(this.acts[place], view, digest);
+  did({ nodeIndex }: Replica, view: number, digest: string, what: number): void {
+    const known = find(this.acts[nodeIndex], view, digest);
     if (known !== undefined) known.what |= what;
-    else this.acts[place] = { view, digest, what, next: this.acts[place] };
+    else this.acts[nodeIndex] = { view, digest, what, next: this.acts[nodeIndex] };
   }
 
-  has({ place }: Replica, view: number, digest: string, what: number): boolean {
-    const act = find(this.acts[place], view, digest);
+  has({ nodeIndex }: Replica, view: number, digest: string, what: number): boolean {
+    const act = find(this.acts[nodeIndex], view, digest);
     return act !== undefined && (act.what & what) === what;
   }
 
   /** A different digest for which the replica did one of the acts in `what` in the same view, if any. */
-  otherDigest({ place }: Replica, view: number, digest: string, what: number): string | undefined {
-    for (let act = this.acts[place]; act !== undefined; act = act.next) {
+  otherDigest({ nodeIndex }: Replica, view: number, digest: string, what: number): string | undefined {
+    for (let act = this.acts[nodeIndex]; act !== undefined; act = act.next) {
       if (act.view === view && (act.what & what) !== 0 && act.digest !== digest) return act.digest;
     }
     return undefined;
   }
 
   /** The views and digests for which the replica did `what`. */
-  allDone({ place }: Replica, what: number): Act[] {
-    return withBits(this.acts[place], what);
+  allDone({ nodeIndex }: Replica, what: number): Act[] {
+    return withBits(this.acts[nodeIndex], what);
   }
 
   /** Records a restart: the replica may have forgotten the acts that it had not told others about. */
-  restart({ place }: Replica): void {
-    for (let act = this.acts[place]; act !== undefined; act = act.next) {
+  restart({ nodeIndex }: Replica): void {
+    for (let act = this.acts[nodeIndex]; act !== undefined; act = act.next) {
       if ((act.what & PREPARE_SENT) === 0) act.what &= ~STANDS_ACCEPTED;
       if ((act.what & COMMIT_SENT) === 0) act.what &= ~STANDS_PREPARED;
     }
@@ -121,16 +121,16 @@ export class SequenceFacts {
 
   /** Records what `listener` received from the replica with index `author`. */
   hears(listener: Replica, author: number, view: number, digest: string, what: number): void {
-    const place = listener.place * this.size + author;
-    const first = this.hearsay[place];
+    const index = listener.nodeIndex * this.size + author;
+    const first = this.hearsay[index];
     const known = find(first, view, digest);
     if (known !== undefined) known.what |= what;
-    else if (lengthOf(first) < HEARD) this.hearsay[place] = { view, digest, what, next: first };
+    else if (lengthOf(first) < HEARD) this.hearsay[index] = { view, digest, what, next: first };
   }
 
   /** The views and digests for which `listener` received `what` from the replica with index `author`. */
   allHeard(listener: Replica, author: number, what: number): Act[] {
-    return withBits(this.hearsay[listener.place * this.size + author], what);
+    return withBits(this.hearsay[listener.nodeIndex * this.size + author], what);
   }
 
   /**
@@ -138,7 +138,7 @@ export class SequenceFacts {
    * {@link HEARD} is reached.
    */
   mayHaveHeard(listener: Replica, author: number, view: number, digest: string, what: number): boolean {
-    const first = this.hearsay[listener.place * this.size + author];
+    const first = this.hearsay[listener.nodeIndex * this.size + author];
     const act = find(first, view, digest);
     return (act !== undefined && (act.what & what) !== 0) || lengthOf(first) === HEARD;
   }

@@ -103,9 +103,9 @@ export class RecordedConfigurations {
    * @param before index of the entry before the first one
    */
   private addEntries(before: number | undefined, entries: Entries = []): void {
-    entries.forEach(({ term, configuration }, place) => {
+    entries.forEach(({ term, configuration }, position) => {
       this.incomplete ||= term === undefined;
-      this.add(before === undefined ? undefined : before + 1 + place, term, configuration);
+      this.add(before === undefined ? undefined : before + 1 + position, term, configuration);
     });
   }
 

@@ -38,7 +38,7 @@ export class ExchangedMessages {
     const text = JSON.stringify(message);
     if (known.has(text)) return;
     known.set(text, { message, number: from.eventNumber });
-    const key = aboutKey(from.id, to, message, placeOf(message));
+    const key = aboutKey(from.id, to, message, indexOf(message));
     appendTo(this.sentAbout, key, message);
   }
 
@@ -84,9 +84,9 @@ export class ExchangedMessages {
     if (alike === undefined) return false;
     if (alike.has(JSON.stringify(message))) return true;
     // There is no exact match. One side may have recorded fewer fields, so compare only the fields that both have.
-    const place = placeOf(message);
-    if (place === undefined) return [...alike.values()].some((sent) => compatible(sent.message, message));
-    return [place, undefined].some((at) =>
+    const index = indexOf(message);
+    if (index === undefined) return [...alike.values()].some((sent) => compatible(sent.message, message));
+    return [index, undefined].some((at) =>
       this.sentAbout.get(aboutKey(from, to, message, at))?.some((sent) => compatible(sent, message)),
     );
   }
@@ -96,12 +96,12 @@ function sentKey(from: NodeId, to: NodeId, { type, term }: PartialMessage): stri
   return `${from} ${to} ${type} ${term}`;
 }
 
-function aboutKey(from: NodeId, to: NodeId, message: PartialMessage, place: number | undefined): string {
-  return `${sentKey(from, to, message)} ${place}`;
+function aboutKey(from: NodeId, to: NodeId, message: PartialMessage, index: number | undefined): string {
+  return `${sentKey(from, to, message)} ${index}`;
 }
 
 /** The log index that best distinguishes the messages of one type. */
-function placeOf(message: PartialMessage): number | undefined {
+function indexOf(message: PartialMessage): number | undefined {
   switch (message.type) {
     case 'RequestVote':
       return message.lastLogIndex;

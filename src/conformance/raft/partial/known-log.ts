@@ -33,8 +33,8 @@ export class KnownLog {
   ): KnownLog | undefined {
     const before = base.term === undefined ? KnownLog.unknown : KnownLog.unknown.withPoint(base.index, base.term);
     let log = before?.endingAt(base.index + entries.length);
-    entries.forEach(({ term }, place) => {
-      if (term !== undefined) log = log?.withPoint(base.index + 1 + place, term);
+    entries.forEach(({ term }, position) => {
+      if (term !== undefined) log = log?.withPoint(base.index + 1 + position, term);
     });
     return log;
   }
@@ -123,5 +123,7 @@ export class KnownLog {
 }
 
 function compact(points: readonly Point[]): Point[] {
-  return points.filter(({ term }, place) => points[place - 1]?.term !== term || points[place + 1]?.term !== term);
+  return points.filter(
+    ({ term }, position) => points[position - 1]?.term !== term || points[position + 1]?.term !== term,
+  );
 }

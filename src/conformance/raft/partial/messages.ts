@@ -234,8 +234,8 @@ function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
 /** What a message shows about its sender's log: the terms of its entries, and of the one before them. */
 function pointsOf({ prevLogIndex, prevLogTerm, entries = [] }: AppendEntries): Point[] {
   if (prevLogIndex === undefined) return [];
-  return [{ term: prevLogTerm }, ...entries].flatMap(({ term }, place) =>
-    term === undefined ? [] : [{ index: prevLogIndex + place, term }],
+  return [{ term: prevLogTerm }, ...entries].flatMap(({ term }, position) =>
+    term === undefined ? [] : [{ index: prevLogIndex + position, term }],
   );
 }
 

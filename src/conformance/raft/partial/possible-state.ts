@@ -44,8 +44,8 @@ export function reduced(states: readonly PossibleState[]): readonly PossibleStat
   const kept: PossibleState[] = [];
   for (const state of states) {
     if (kept.some((other) => covers(other, state))) continue;
-    for (let place = kept.length - 1; place >= 0; place--) {
-      if (covers(state, kept[place] as PossibleState)) kept.splice(place, 1);
+    for (let position = kept.length - 1; position >= 0; position--) {
+      if (covers(state, kept[position] as PossibleState)) kept.splice(position, 1);
     }
     kept.push(state);
   }

@@ -38,7 +38,7 @@ function accepting(state: PossibleState, message: AppendEntries): PossibleState[
 
 /** Whether the log surely has all these entries from index `from` on. */
 function holds(log: KnownLog, from: number, entries: Entries): boolean {
-  return entries.every(({ term }, place) => term !== undefined && log.has({ index: from + place, term }));
+  return entries.every(({ term }, position) => term !== undefined && log.has({ index: from + position, term }));
 }
 
 /**
@@ -85,8 +85,8 @@ function reachingBack(log: KnownLog, index: number, term: number | undefined): K
 
 function withEntries(log: KnownLog, before: number, entries: Entries): KnownLog | undefined {
   let known: KnownLog | undefined = log;
-  entries.forEach(({ term }, place) => {
-    if (term !== undefined) known = known?.withPoint(before + 1 + place, term);
+  entries.forEach(({ term }, position) => {
+    if (term !== undefined) known = known?.withPoint(before + 1 + position, term);
   });
   return known;
 }
@@ -507,8 +507,8 @@ export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
   applied(at, from + entries.length - 1, { from });
   noteEntries(at, from, entries);
   const violations = findings.violations.total;
-  entries.forEach((entry, place) => {
-    const index = from + place;
+  entries.forEach((entry, position) => {
+    const index = from + position;
     for (const what of ['term', 'digest'] as const) {
       const value = entry[what];
       if (value === undefined) continue;
@@ -543,9 +543,9 @@ export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
 /** Records these entries, and checks LogMatching: all entries with the same index and term must be equal (§5.3). */
 export function noteEntries(at: At, from: number, entries: Entries): void {
   const { node } = at;
-  entries.forEach(({ term, digest }, place) => {
+  entries.forEach(({ term, digest }, position) => {
     if (term === undefined || digest === undefined) return;
-    const index = from + place;
+    const index = from + position;
     const entry = at.cluster.entryAt(index, term);
     const { digest: known } = entry;
     if (known === undefined) {
@@ -569,11 +569,11 @@ export function noteEntries(at: At, from: number, entries: Entries): void {
  */
 export function notePredecessors(at: At, from: number, entries: Entries, first: number | undefined): void {
   const { node } = at;
-  entries.forEach(({ term }, place) => {
-    const before = place === 0 ? first : entries[place - 1]?.term;
+  entries.forEach(({ term }, position) => {
+    const before = position === 0 ? first : entries[position - 1]?.term;
     // The term 0 also stands for an entry that a node no longer has.
     if (term === undefined || !before) return;
-    const index = from + place;
+    const index = from + position;
     const entry = at.cluster.entryAt(index, term);
     entry.before ??= { value: before, node: node.id };
     if (entry.before.value === before) return;

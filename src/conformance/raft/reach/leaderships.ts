@@ -3,7 +3,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 /** The time during which a node leads one term. */
 export interface Leadership {
   /** The leader's index in the cluster. */
-  readonly place: number;
+  readonly nodeIndex: number;
   readonly term: number;
   readonly fromUs: Micros;
   /** The last time at which the node definitely led; infinite while it still leads. */
@@ -36,9 +36,9 @@ export class Leaderships {
   /** Number of leaderships during which a leader of an earlier term still led. */
   overlapping = 0;
 
-  begin(place: number, term: number, firstOwn: number, fromUs: Micros): Leadership {
+  begin(nodeIndex: number, term: number, firstOwn: number, fromUs: Micros): Leadership {
     const leadership: Leadership = {
-      place,
+      nodeIndex,
       term,
       fromUs,
       toUs: Number.POSITIVE_INFINITY,
@@ -62,7 +62,7 @@ export class Leaderships {
     ended.toUs = toUs;
     for (const other of this.kept) {
       // Skip a leadership that has not ended yet. It is compared with this one when it ends.
-      if (other.place === ended.place || other.term === ended.term || !Number.isFinite(other.toUs)) continue;
+      if (other.nodeIndex === ended.nodeIndex || other.term === ended.term || !Number.isFinite(other.toUs)) continue;
       const togetherUs = Math.min(ended.toUs, other.toUs) - Math.max(ended.fromUs, other.fromUs);
       const later = ended.term > other.term ? ended : other;
       if (togetherUs <= CLOCK_ERROR_US || later.overlaps) continue;

@@ -39,8 +39,8 @@ export class Terms {
     this.entered = new Array<number>(size).fill(0);
   }
 
-  enters(place: number, term: number): void {
-    if (term > (this.entered[place] as number)) this.entered[place] = term;
+  enters(nodeIndex: number, term: number): void {
+    if (term > (this.entered[nodeIndex] as number)) this.entered[nodeIndex] = term;
     if (term > this.highest) this.highest = term;
   }
 

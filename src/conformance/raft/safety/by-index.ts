@@ -26,7 +26,7 @@ export class ByIndex<Value> {
   upTo(last: number): Value[] {
     const end = last - this.first + 1;
     const values =
-      end <= NEAR ? this.values.slice(0, Math.max(0, end)) : this.places(0, end).map((at) => this.values[at]);
+      end <= NEAR ? this.values.slice(0, Math.max(0, end)) : this.positions(0, end).map((at) => this.values[at]);
     return values.filter((value) => value !== undefined);
   }
 
@@ -40,12 +40,12 @@ export class ByIndex<Value> {
       return;
     }
     const kept: Value[] = [];
-    for (const at of this.places(dropped, Number.POSITIVE_INFINITY)) kept[at - dropped] = this.values[at] as Value;
+    for (const at of this.positions(dropped, Number.POSITIVE_INFINITY)) kept[at - dropped] = this.values[at] as Value;
     this.values = kept;
   }
 
   /** The used array positions from `from` (inclusive) to `to` (exclusive). */
-  private places(from: number, to: number): number[] {
+  private positions(from: number, to: number): number[] {
     return Object.keys(this.values)
       .map(Number)
       .filter((at) => from <= at && at < to);

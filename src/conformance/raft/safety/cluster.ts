@@ -87,7 +87,7 @@ export class Cluster {
   ) {
     this.configurations = new Configurations(ids);
     this.tree = new LogTree(this.configurations);
-    this.members = ids.map((id, place) => new RaftNode(id, place, ids.length, this.tree.root));
+    this.members = ids.map((id, nodeIndex) => new RaftNode(id, nodeIndex, ids.length, this.tree.root));
     this.nodes = new Map(this.members.map((node) => [node.id, node]));
   }
 

@@ -43,8 +43,8 @@ function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell): void {
       ],
     );
   }
-  const { voters, place, durableIndex, acknowledged } = node;
-  const holds = (peer: number) => (peer === place ? durableIndex : (acknowledged[peer] ?? 0)) >= cell.index;
+  const { voters, nodeIndex, durableIndex, acknowledged } = node;
+  const holds = (peer: number) => (peer === nodeIndex ? durableIndex : (acknowledged[peer] ?? 0)) >= cell.index;
   if (voters.lacking(holds) > 0) {
     cluster.report(
       'CommitQuorum',
@@ -67,7 +67,7 @@ function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell): void {
 function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
   const peers = [...cluster.nodes.values()].filter((peer) => peer !== leader);
   return peers.map(
-    (peer) => `${peer.id} had acknowledged up to index ${leader.acknowledged[peer.place]} in this term.`,
+    (peer) => `${peer.id} had acknowledged up to index ${leader.acknowledged[peer.nodeIndex]} in this term.`,
   );
 }
 

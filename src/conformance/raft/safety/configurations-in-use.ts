@@ -30,17 +30,17 @@ export class ConfigurationsInUse {
   constructor(private readonly cluster: Cluster) {}
 
   starts(node: RaftNode, sinceUs: Micros): void {
-    this.uses[node.place] = { voters: this.cluster.tree.root.voters, sinceUs, compared: undefined };
+    this.uses[node.nodeIndex] = { voters: this.cluster.tree.root.voters, sinceUs, compared: undefined };
   }
 
   adopts(node: RaftNode, configuration: Configuration, sinceUs: Micros): void {
     this.shown++;
-    this.uses[node.place] = { voters: this.cluster.configurations.of(configuration), sinceUs, compared: undefined };
+    this.uses[node.nodeIndex] = { voters: this.cluster.configurations.of(configuration), sinceUs, compared: undefined };
     for (const report of this.reports.splice(0)) report();
   }
 
   receives(node: RaftNode, timeUs: Micros): void {
-    const use = this.uses[node.place];
+    const use = this.uses[node.nodeIndex];
     const { id, voters, last } = node;
     if (use === undefined || use.compared === voters) return;
     use.compared = voters;

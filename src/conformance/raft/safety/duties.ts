@@ -14,7 +14,7 @@ export function receiveVoteRequest(
   term: number,
 ): void {
   if (message.preVote === true) {
-    if (node.unanswered[candidate.place] === true) {
+    if (node.unanswered[candidate.nodeIndex] === true) {
       cluster.report(
         'PreVoteAnswered',
         `${node.id} did not answer a pre-vote request from ${candidate.id}`,
@@ -25,7 +25,7 @@ export function receiveVoteRequest(
         ],
       );
     }
-    node.unanswered[candidate.place] = true;
+    node.unanswered[candidate.nodeIndex] = true;
     return;
   }
   const { lastLogIndex, lastLogTerm } = message;
@@ -54,9 +54,9 @@ function mayHearFromLeader({ mayIgnoreCandidates }: Cluster, { heardFromLeaderUs
   return mayIgnoreCandidates && (recovered || heardFromLeaderUs !== Number.NEGATIVE_INFINITY);
 }
 
-/** Records that the node has answered the pre-vote request of the peer with index `place`. */
-export function answerPreVote({ members }: Cluster, node: RaftNode, place: number): void {
-  if (members[place] !== undefined) node.unanswered[place] = false;
+/** Records that the node has answered the pre-vote request of the peer with this index. */
+export function answerPreVote({ members }: Cluster, node: RaftNode, nodeIndex: number): void {
+  if (members[nodeIndex] !== undefined) node.unanswered[nodeIndex] = false;
 }
 
 /** Checks the node's next step after a message that demands a reaction. */

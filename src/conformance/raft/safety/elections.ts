@@ -101,8 +101,8 @@ export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, vot
   }
   if (!other) cluster.leaders.set(term, { node: node.id, timeUs: cluster.nowUs, log: node.last });
   const granted = [...new Set(voters)].filter((voter) => voter === node.id || grantedBy(cluster, node, voter));
-  const places = new Set(granted.map((voter) => cluster.nodes.get(voter)?.place));
-  const has = (place: number) => places.has(place);
+  const nodeIndexes = new Set(granted.map((voter) => cluster.nodes.get(voter)?.nodeIndex));
+  const has = (nodeIndex: number) => nodeIndexes.has(nodeIndex);
   const { voters: electorate } = node;
   if (electorate.lacking(has) > 0) {
     const heard = [...cluster.nodes.keys()].filter((voter) => grantedBy(cluster, node, voter));
@@ -154,7 +154,7 @@ function quorumDistinct(
 
 function grantedBy(cluster: Cluster, candidate: RaftNode, voter: NodeId): boolean {
   const node = cluster.nodes.get(voter);
-  return node !== undefined && candidate.granted[node.place] === true;
+  return node !== undefined && candidate.granted[node.nodeIndex] === true;
 }
 
 /**

@@ -16,7 +16,7 @@ export function send(
   cluster: Cluster,
   node: RaftNode,
   to: NodeId,
-  { type, term, message, peer: place }: RaftReader,
+  { type, term, message, peer: nodeIndex }: RaftReader,
 ): void {
   switch (type) {
     case 'AppendEntriesResponse':
@@ -29,14 +29,14 @@ export function send(
       candidateLog(cluster, node, message, term);
       break;
     case 'RequestVoteResponse':
-      if (message.preVote === true) answerPreVote(cluster, node, place);
+      if (message.preVote === true) answerPreVote(cluster, node, nodeIndex);
       else if (term !== NONE && grantsVote(message)) grants(cluster, node, to, term);
       break;
   }
 }
 
-export function receive(cluster: Cluster, node: RaftNode, { type, term, message, peer: place }: RaftReader): void {
-  const peer = cluster.members[place];
+export function receive(cluster: Cluster, node: RaftNode, { type, term, message, peer: nodeIndex }: RaftReader): void {
+  const peer = cluster.members[nodeIndex];
   if (peer === undefined || term === NONE) return;
   node.appendTerm = 0;
   switch (type) {
@@ -53,7 +53,7 @@ export function receive(cluster: Cluster, node: RaftNode, { type, term, message,
       learnTerm(node, peer, term, cluster.nowUs);
       if (term === node.term) {
         const index = acknowledgedIndex(message);
-        if (index > (node.acknowledged[place] as number)) node.acknowledged[place] = index;
+        if (index > (node.acknowledged[nodeIndex] as number)) node.acknowledged[nodeIndex] = index;
       }
       break;
     case 'RequestVote':
@@ -62,7 +62,7 @@ export function receive(cluster: Cluster, node: RaftNode, { type, term, message,
     case 'RequestVoteResponse':
       if (!grantsPreVote(message)) learnTerm(node, peer, term, cluster.nowUs);
       if (term === node.term && grantsVote(message)) {
-        node.granted[place] = true;
+        node.granted[nodeIndex] = true;
         if (node.voters.includes(peer.id)) node.grants++;
       }
       break;

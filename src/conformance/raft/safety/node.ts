@@ -69,7 +69,7 @@ export class RaftNode {
 
   constructor(
     readonly id: NodeId,
-    readonly place: number,
+    readonly nodeIndex: number,
     clusterSize: number,
     root: Cell,
   ) {

@@ -31,7 +31,7 @@ final class Actions {
   final Map<String, List<String>> parameters = new LinkedHashMap<>();
 
   private final Map<Node, Set<String>> names = new HashMap<>();
-  private final Map<List<Object>, Set<Integer>> places = new HashMap<>();
+  private final Map<List<Object>, Set<Integer>> indexes = new HashMap<>();
   private final Set<String> listedNames;
 
   Actions(Node next, Draws draws) {
@@ -90,17 +90,17 @@ final class Actions {
     return node.definition() != null && !Collections.disjoint(wanted, namesOf(node));
   }
 
-  /** The argument places in which every call of the action under this node has the variable. */
-  Set<Integer> placesOf(Object variable, Node node, List<String> action) {
+  /** The argument indexes at which every call of the action under this node has the variable. */
+  Set<Integer> indexesOf(Object variable, Node node, List<String> action) {
     List<Object> key = List.of(variable, node, action);
-    if (!places.containsKey(key)) {
-      places.put(key, Set.of());
-      places.put(key, findPlaces(variable, node, action));
+    if (!indexes.containsKey(key)) {
+      indexes.put(key, Set.of());
+      indexes.put(key, findIndexes(variable, node, action));
     }
-    return places.get(key);
+    return indexes.get(key);
   }
 
-  private Set<Integer> findPlaces(Object variable, Node node, List<String> action) {
+  private Set<Integer> findIndexes(Object variable, Node node, List<String> action) {
     Set<Integer> found = new HashSet<>();
     Object definition = node.definition();
     boolean isCall = isCall(node, action);
@@ -108,20 +108,20 @@ final class Actions {
       for (int i = 0; i < node.args().size(); i++) {
         if (node.arg(i).symbol == variable) {
           Object formal = formalsOf(definition)[i];
-          found.addAll(isCall ? Set.of(i) : placesOf(formal, node.calledBody(), action));
+          found.addAll(isCall ? Set.of(i) : indexesOf(formal, node.calledBody(), action));
         }
       }
       // An operator of a LET sees the variable without a parameter.
-      found.addAll(isCall ? Set.of() : placesOf(variable, node.calledBody(), action));
+      found.addAll(isCall ? Set.of() : indexesOf(variable, node.calledBody(), action));
       return found;
     }
     boolean isFirst = true;
     for (Node part : actionParts(node)) {
       if (mayReach(part, action)) {
         if (isFirst) {
-          found.addAll(placesOf(variable, part, action));
+          found.addAll(indexesOf(variable, part, action));
         }
-        found.retainAll(placesOf(variable, part, action));
+        found.retainAll(indexesOf(variable, part, action));
         isFirst = false;
       }
     }

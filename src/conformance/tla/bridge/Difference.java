@@ -69,14 +69,14 @@ final class Difference {
 
   /** A recorded item of a function. */
   private static final class Entry {
-    /** The place of its key in the function, or -1. */
-    final int place;
+    /** The index of its key in the function, or -1. */
+    final int index;
 
     final String selector;
     final Object json;
 
-    Entry(int place, String selector, Object json) {
-      this.place = place;
+    Entry(int index, String selector, Object json) {
+      this.index = index;
       this.selector = selector;
       this.json = json;
     }
@@ -87,7 +87,7 @@ final class Difference {
     List<Entry> entries = new ArrayList<>();
     json.forEach((name, item) -> {
       String selector = isRecord ? "." + name : "[" + name + "]";
-      entries.add(new Entry(Match.placeOf((String) name, function), selector, item));
+      entries.add(new Entry(Match.indexOf((String) name, function), selector, item));
     });
     return entries;
   }
@@ -97,7 +97,7 @@ final class Difference {
     for (Object each : pairs) {
       List<?> pair = (List<?>) each;
       String selector = "[" + Json.write(pair.get(0)) + "]";
-      entries.add(new Entry(placeOf(pair.get(0), function.keys()), selector, pair.get(1)));
+      entries.add(new Entry(indexOf(pair.get(0), function.keys()), selector, pair.get(1)));
     }
     return entries;
   }
@@ -106,20 +106,20 @@ final class Difference {
     List<Difference> parts = new ArrayList<>();
     boolean[] isRecorded = new boolean[function.keys().size()];
     for (Entry entry : entries) {
-      if (entry.place < 0) {
+      if (entry.index < 0) {
         parts.add(of(path + entry.selector, entry.json, null));
         continue;
       }
-      isRecorded[entry.place] = true;
-      Value item = function.items().get(entry.place);
+      isRecorded[entry.index] = true;
+      Value item = function.items().get(entry.index);
       if (!Match.WHOLE.test(entry.json, item)) {
-        parts.add(of(path + function.selector(entry.place), entry.json, item));
+        parts.add(of(path + function.selector(entry.index), entry.json, item));
       }
     }
-    for (int place = 0; place < isRecorded.length; place++) {
-      if (!isRecorded[place]) {
-        Value item = function.items().get(place);
-        var told = Json.object("path", path + function.selector(place), "specified", "" + item);
+    for (int index = 0; index < isRecorded.length; index++) {
+      if (!isRecorded[index]) {
+        Value item = function.items().get(index);
+        var told = Json.object("path", path + function.selector(index), "specified", "" + item);
         parts.add(new Difference(told, atoms(item.toJson())));
       }
     }
@@ -133,10 +133,10 @@ final class Difference {
     List<Object> recorded = new ArrayList<>();
     List<Value> specified = new ArrayList<>(elements);
     for (Object item : json) {
-      int place = placeOf(item, specified);
-      if (place >= 0) {
-        specified.remove(place);
-      } else if (counts || placeOf(item, elements) < 0) {
+      int index = indexOf(item, specified);
+      if (index >= 0) {
+        specified.remove(index);
+      } else if (counts || indexOf(item, elements) < 0) {
         recorded.add(item);
       }
     }
@@ -161,7 +161,7 @@ final class Difference {
       double[] distances = left.stream().mapToDouble(each -> of("", item, each).distance).toArray();
       int nearest =
           IntStream.range(0, distances.length).boxed()
-              .min(Comparator.comparingDouble(place -> distances[place]))
+              .min(Comparator.comparingDouble(index -> distances[index]))
               .orElseThrow();
       distance += distances[nearest];
       left.remove(nearest);
@@ -177,17 +177,17 @@ final class Difference {
 
   private static List<Value> repeated(Value bag) {
     List<Value> elements = new ArrayList<>();
-    for (int place = 0; place < bag.keys().size(); place++) {
-      for (int left = Integer.parseInt(bag.items().get(place).text()); left > 0; left--) {
-        elements.add(bag.keys().get(place));
+    for (int index = 0; index < bag.keys().size(); index++) {
+      for (int left = Integer.parseInt(bag.items().get(index).text()); left > 0; left--) {
+        elements.add(bag.keys().get(index));
       }
     }
     return elements;
   }
 
-  private static int placeOf(Object json, List<Value> values) {
+  private static int indexOf(Object json, List<Value> values) {
     return IntStream.range(0, values.size())
-        .filter(place -> Match.WHOLE.test(json, values.get(place)))
+        .filter(index -> Match.WHOLE.test(json, values.get(index)))
         .findFirst()
         .orElse(-1);
   }

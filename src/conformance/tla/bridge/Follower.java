@@ -202,8 +202,8 @@ final class Follower {
       Value part = state.get(Json.integer(observed, "variable"));
       for (String key : Json.<List<String>>field(observed, "keys")) {
         boolean hasParts = part != null && part.kind == Value.Kind.FUNCTION;
-        int place = hasParts ? Match.placeOf(key, part) : -1;
-        part = place < 0 ? null : part.items().get(place);
+        int index = hasParts ? Match.indexOf(key, part) : -1;
+        part = index < 0 ? null : part.items().get(index);
       }
       Object json = field(observed, "value");
       if (part == null || !Match.WHOLE.test(json, part)) {

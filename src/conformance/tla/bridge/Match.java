@@ -40,7 +40,7 @@ enum Match {
   }
 
   /** Finds the key that a property name or a selector of a path means. Returns -1 for none. */
-  static int placeOf(String name, Value function) {
+  static int indexOf(String name, Value function) {
     List<Value> keys = function.keys();
     for (int i = 0; i < keys.size(); i++) {
       Value key = keys.get(i);
@@ -90,11 +90,11 @@ enum Match {
     if (!(json instanceof Map) || ((Map<?, ?>) json).size() != size) {
       return null;
     }
-    var byPlace = new TreeMap<Integer, Object>();
-    ((Map<?, ?>) json).forEach((name, item) -> byPlace.put(placeOf((String) name, function), item));
-    return byPlace.size() < size || byPlace.containsKey(-1)
+    var byIndex = new TreeMap<Integer, Object>();
+    ((Map<?, ?>) json).forEach((name, item) -> byIndex.put(indexOf((String) name, function), item));
+    return byIndex.size() < size || byIndex.containsKey(-1)
         ? null
-        : new ArrayList<>(byPlace.values());
+        : new ArrayList<>(byIndex.values());
   }
 
   private boolean areItems(List<?> json, List<Value> items) {
@@ -108,8 +108,8 @@ enum Match {
 
   private boolean hasFields(Map<?, ?> json, Value record) {
     for (Map.Entry<?, ?> field : json.entrySet()) {
-      int place = placeOf((String) field.getKey(), record);
-      if (place < 0 || !test(field.getValue(), record.items().get(place))) {
+      int index = indexOf((String) field.getKey(), record);
+      if (index < 0 || !test(field.getValue(), record.items().get(index))) {
         return false;
       }
     }
@@ -117,24 +117,24 @@ enum Match {
   }
 
   private boolean isSet(List<?> json, List<Value> elements) {
-    int[] times = tally(json, elements.size(), (item, place) -> test(item, elements.get(place)));
+    int[] times = tally(json, elements.size(), (item, index) -> test(item, elements.get(index)));
     return times != null && Arrays.stream(times).allMatch(each -> each > 0);
   }
 
   private boolean arePairs(List<?> json, Value function) {
     BiPredicate<Object, Integer> isPair =
-        (item, place) ->
+        (item, index) ->
             item instanceof List
                 && ((List<?>) item).size() == 2
-                && test(((List<?>) item).get(0), function.keys().get(place))
-                && test(((List<?>) item).get(1), function.items().get(place));
+                && test(((List<?>) item).get(0), function.keys().get(index))
+                && test(((List<?>) item).get(1), function.items().get(index));
     int[] times = tally(json, function.keys().size(), isPair);
     return times != null && Arrays.stream(times).allMatch(each -> each == 1);
   }
 
   private boolean isBag(List<?> json, Value bag) {
     List<Value> keys = bag.keys();
-    int[] times = tally(json, keys.size(), (item, place) -> test(item, keys.get(place)));
+    int[] times = tally(json, keys.size(), (item, index) -> test(item, keys.get(index)));
     for (int i = 0; times != null && i < times.length; i++) {
       if (!test((double) times[i], bag.items().get(i))) {
         return false;
@@ -144,21 +144,21 @@ enum Match {
   }
 
   /**
-   * Counts the items that fit each of {@code size} places. Returns null if one fits none. Each
+   * Counts the items that fit each of {@code size} indexes. Returns null if one fits none. Each
    * search begins after the last hit, so the time is linear if both sides have the same order.
    */
   private static int[] tally(List<?> items, int size, BiPredicate<Object, Integer> fits) {
     int[] times = new int[size];
-    int place = -1;
+    int index = -1;
     for (Object item : items) {
       int tried = 0;
       do {
         if (tried++ == size) {
           return null;
         }
-        place = (place + 1) % size;
-      } while (!fits.test(item, place));
-      times[place]++;
+        index = (index + 1) % size;
+      } while (!fits.test(item, index));
+      times[index]++;
     }
     return times;
   }

@@ -69,8 +69,8 @@ final class Node {
     return args;
   }
 
-  Node arg(int place) {
-    return args().get(place);
+  Node arg(int index) {
+    return args().get(index);
   }
 
   /** The expression inside its wrappers. That of an instance may have no level of its own. */

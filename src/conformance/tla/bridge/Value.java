@@ -91,9 +91,9 @@ final class Value {
     return call(raw, "fingerPrint", SEED);
   }
 
-  /** How a path selects the item at this place of a function: ".term" or "[n1]". */
-  String selector(int place) {
-    Value key = keys().get(place);
+  /** How a path selects the item at this index of a function: ".term" or "[n1]". */
+  String selector(int index) {
+    Value key = keys().get(index);
     return Reflect.is(raw, "RecordValue") ? "." + key.text() : "[" + key + "]";
   }
 
@@ -106,13 +106,13 @@ final class Value {
       addMissing(path + " gains ", earlier, changes);
       earlier.addMissing(path + " loses ", this, changes);
     } else if (kind == Kind.FUNCTION && earlier.kind == Kind.FUNCTION && hasKeysOf(earlier)) {
-      Map<Long, Integer> places = placesOf(earlier.keys());
+      Map<Long, Integer> indexes = indexesOf(earlier.keys());
       for (int i = 0; i < keys().size(); i++) {
-        Integer place = places.get(keys.get(i).fingerprint());
-        if (place == null) {
+        Integer index = indexes.get(keys.get(i).fingerprint());
+        if (index == null) {
           changes.add(path + selector(i) + " = " + items.get(i));
         } else {
-          items.get(i).addChanges(earlier.items.get(place), path + selector(i), changes);
+          items.get(i).addChanges(earlier.items.get(index), path + selector(i), changes);
         }
       }
     } else {
@@ -142,11 +142,11 @@ final class Value {
   }
 
   private boolean hasKeysOf(Value other) {
-    return placesOf(keys()).keySet().containsAll(placesOf(other.keys()).keySet());
+    return indexesOf(keys()).keySet().containsAll(indexesOf(other.keys()).keySet());
   }
 
   private void addMissing(String start, Value other, List<String> changes) {
-    Map<Long, Integer> present = placesOf(other.items());
+    Map<Long, Integer> present = indexesOf(other.items());
     String missing =
         items().stream()
             .filter(item -> !present.containsKey(item.fingerprint()))
@@ -157,12 +157,12 @@ final class Value {
     }
   }
 
-  private static Map<Long, Integer> placesOf(List<Value> values) {
-    var places = new LinkedHashMap<Long, Integer>();
+  private static Map<Long, Integer> indexesOf(List<Value> values) {
+    var indexes = new LinkedHashMap<Long, Integer>();
     for (int i = 0; i < values.size(); i++) {
-      places.put(values.get(i).fingerprint(), i);
+      indexes.put(values.get(i).fingerprint(), i);
     }
-    return places;
+    return indexes;
   }
 
   private static List<Value> wrapped(Object[] raws) {

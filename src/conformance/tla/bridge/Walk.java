@@ -24,7 +24,7 @@ final class Walk {
     static final Guide ANY = new Guide(List.of(), Map.of(), Map.of());
 
     final List<String> action;
-    /** The recorded arguments, by their places as strings. */
+    /** The recorded arguments, by their indexes as strings. */
     final Map<String, Object> args;
 
     final Map<String, Object> picks;
@@ -223,17 +223,17 @@ final class Walk {
     return branches;
   }
 
-  /** Binds the quantifier's variables from this bound and this place in it on. */
+  /** Binds the quantifier's variables from this bound and this index in it on. */
   private List<Branch> quantifier(
-      Node node, int bound, int place, Object context, Branch start, boolean mustCall) {
+      Node node, int bound, int index, Object context, Branch start, boolean mustCall) {
     Object[][] variables = node.boundVariables();
     boolean exists = node.form == Form.EXISTS;
     if (bound == variables.length) {
       return walk(node.arg(0), context, start, mustCall && exists);
     }
     boolean isTuple = Reflect.<boolean[]>call(node.raw, "isBdedQuantATuple")[bound];
-    Object[] own = isTuple ? variables[bound] : new Object[] {variables[bound][place]};
-    boolean isLast = isTuple || place == variables[bound].length - 1;
+    Object[] own = isTuple ? variables[bound] : new Object[] {variables[bound][index]};
+    boolean isLast = isTuple || index == variables[bound].length - 1;
     List<Branch> found = new ArrayList<>(exists ? List.of() : List.of(start));
     for (Value element : choices(node, bound, own, isTuple, context, start)) {
       Object inner = context;
@@ -255,7 +255,7 @@ final class Walk {
         }
         next.addAll(
             quantifier(
-                node, isLast ? bound + 1 : bound, isLast ? 0 : place + 1, inner, branch, mustCall));
+                node, isLast ? bound + 1 : bound, isLast ? 0 : index + 1, inner, branch, mustCall));
       }
       found = next;
     }
@@ -324,9 +324,9 @@ final class Walk {
   /** The recorded argument that a bound variable becomes: one or none. It may be null. */
   private List<Object> arguments(Node quantifier, Object variable, Branch branch) {
     if (!branch.hasCalled && actions.mayReach(quantifier, guide.action)) {
-      for (int place : actions.placesOf(variable, quantifier, guide.action)) {
-        if (guide.args.containsKey("" + place)) {
-          return Collections.singletonList(guide.args.get("" + place));
+      for (int index : actions.indexesOf(variable, quantifier, guide.action)) {
+        if (guide.args.containsKey("" + index)) {
+          return Collections.singletonList(guide.args.get("" + index));
         }
       }
     }
@@ -382,10 +382,10 @@ final class Walk {
 
   private boolean hasArguments(Node call, Object context, Branch branch) {
     for (Map.Entry<String, Object> recorded : guide.args.entrySet()) {
-      int place = Integer.parseInt(recorded.getKey());
-      if (place >= call.args().size()
+      int index = Integer.parseInt(recorded.getKey());
+      if (index >= call.args().size()
           || !Match.SOME_FIELDS.test(
-              recorded.getValue(), valueOf(call.arg(place), context, branch))) {
+              recorded.getValue(), valueOf(call.arg(index), context, branch))) {
         return false;
       }
     }

@@ -60,11 +60,11 @@ function falseNewView(tools: TraitorTools, message: NewView): NewView {
   if (fewer[0]) candidates.push({ viewChanges: [...fewer, fewer[0]] });
   if (first) candidates.push({ viewChanges: [...fewer, unsentBy(tools, first, fewer)] });
   if (prePrepares.length > 0) {
-    const place = tools.random.int(0, prePrepares.length - 1);
-    candidates.push({ prePrepares: prePrepares.toSpliced(place, 1) });
-    const { digest } = prePrepares[place] as PrePrepare;
-    candidates.push({ prePrepares: withDigest(tools, prePrepares, place, tools.falseDigest(digest)) });
-    if (digest !== NULL_DIGEST) candidates.push({ prePrepares: withDigest(tools, prePrepares, place, NULL_DIGEST) });
+    const index = tools.random.int(0, prePrepares.length - 1);
+    candidates.push({ prePrepares: prePrepares.toSpliced(index, 1) });
+    const { digest } = prePrepares[index] as PrePrepare;
+    candidates.push({ prePrepares: withDigest(tools, prePrepares, index, tools.falseDigest(digest)) });
+    if (digest !== NULL_DIGEST) candidates.push({ prePrepares: withDigest(tools, prePrepares, index, NULL_DIGEST) });
   }
   return tools.alter(message, tools.random.pick(candidates));
 }
@@ -78,9 +78,9 @@ function withOneMore(tools: TraitorTools, { view, viewChanges, prePrepares }: Ne
   return [...prePrepares, authenticator.sign<PrePrepare>({ type: 'PrePrepare', view, sequence, digest, replica: id })];
 }
 
-function withDigest(tools: TraitorTools, prePrepares: readonly PrePrepare[], place: number, digest: string) {
+function withDigest(tools: TraitorTools, prePrepares: readonly PrePrepare[], position: number, digest: string) {
   return prePrepares.map((prePrepare, index) =>
-    index === place ? tools.authenticator.sign<PrePrepare>({ ...prePrepare, digest }) : prePrepare,
+    index === position ? tools.authenticator.sign<PrePrepare>({ ...prePrepare, digest }) : prePrepare,
   );
 }
 

@@ -33,8 +33,8 @@ export function replayOldView(tools: TraitorTools): Hooks {
     // Half of the buffer is reserved for view-change messages. They are rare and do the most harm, and votes would soon
     // overwrite them.
     const rare = message.type === 'ViewChange' || message.type === 'NewView';
-    const place = (recordings++ % (MAX_RECORDED / 2)) + (rare ? MAX_RECORDED / 2 : 0);
-    recorded[place] = message;
+    const index = (recordings++ % (MAX_RECORDED / 2)) + (rare ? MAX_RECORDED / 2 : 0);
+    recorded[index] = message;
   }
 
   function replay(to: NodeId) {

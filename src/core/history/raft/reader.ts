@@ -207,7 +207,7 @@ export class TraceFileReader {
     if (typeof kept !== 'object' || kept === null) return;
     const [all, known] = [given, kept] as [Record<string, unknown>, Record<string, unknown>];
     if (Array.isArray(kept)) {
-      for (const [place, item] of kept.entries()) this.noteUnknown(owner, all[place], item, file, line);
+      for (const [position, item] of kept.entries()) this.noteUnknown(owner, all[position], item, file, line);
       return;
     }
     const type = typeof known.type === 'string' ? known.type : undefined;

@@ -38,12 +38,12 @@ export class Loop {
 
   setAlarm(afterUs: Micros, ring: Task): Alarm {
     const alarm = { dueUs: this.system.nowUs() + afterUs, ring };
-    this.alarms.splice(this.placeOf(alarm.dueUs), 0, alarm);
+    this.alarms.splice(this.indexOf(alarm.dueUs), 0, alarm);
     return alarm;
   }
 
   clearAlarm(alarm: Alarm): void {
-    const index = this.alarms.indexOf(alarm, this.placeOf(alarm.dueUs));
+    const index = this.alarms.indexOf(alarm, this.indexOf(alarm.dueUs));
     if (index >= 0) this.alarms.splice(index, 1);
   }
 
@@ -75,7 +75,7 @@ export class Loop {
   }
 
   /** The index of the first alarm that is due at or before `dueUs`. */
-  private placeOf(dueUs: Micros): number {
+  private indexOf(dueUs: Micros): number {
     return firstAt(this.alarms, (alarm) => alarm.dueUs <= dueUs);
   }
 }

@@ -75,8 +75,8 @@ function unwindingPatch(outline: Outline): Patch | string {
   const { scratch } = meterGlobals(outline);
   const mayWait = imports.map(({ name }) => WAITING_CALLS.includes(name as CallName));
   const bodies = new Map<number, Uint8Array>();
-  for (const [place, body] of ownBodies.entries()) {
-    const index = imports.length + place;
+  for (const [position, body] of ownBodies.entries()) {
+    const index = imports.length + position;
     const calls = callsIn(body);
     const afterWaiting = calls.find(({ callee }) => mayWait[callee])?.end;
     if (afterWaiting === undefined) continue;

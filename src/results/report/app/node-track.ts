@@ -34,7 +34,7 @@ export class NodeTrack implements Track {
 
   draw(frame: Frame): void {
     this.drawStates(frame);
-    for (const [place, row] of this.rows.entries()) this.drawStrips(frame, row, STRIPS_TOP + place * STRIP_ROW);
+    for (const [index, row] of this.rows.entries()) this.drawStrips(frame, row, STRIPS_TOP + index * STRIP_ROW);
   }
 
   private drawStates({ context, labels, palette, left, right, x }: Frame): void {

@@ -111,7 +111,7 @@ function rowMarkup(phases: PhasesView, row: PhaseRow): Markup {
   const views = [...new Set(row.cells.flatMap((cell) => cell?.views ?? []))].sort((a, b) => a - b);
   const beganUs = firstUs(row);
   const batch = isSplit
-    ? html`<span class="${broken ? 'bad' : 'odd'}">${digests.length} batches${broken ? ' committed' : ''}</span>${digests.slice(0, 3).map((digest, place) => html`<code class="d${place}">${letters(digest)}</code>`)}`
+    ? html`<span class="${broken ? 'bad' : 'odd'}">${digests.length} batches${broken ? ' committed' : ''}</span>${digests.slice(0, 3).map((digest, index) => html`<code class="d${index}">${letters(digest)}</code>`)}`
     : html`<code>${letters(digests[0] ?? '')}</code> <span class="muted">${requestsWords(row.requests)}</span>`;
   const cells = row.cells.map((cell, index) => cellMarkup(cell, { node: phases.nodes[index] ?? '', beganUs, digests }));
   return html`<tr${broken ? html` class="broken"` : undefined}><th scope="row" class="number">${grouped(row.sequence)}</th><td class="nowrap">${batch}</td><td class="nowrap">${views.join(', ')}</td><td class="nowrap">${Number.isFinite(beganUs) ? formatTime(beganUs, 1000) : ''}</td>${cells}</tr>
@@ -126,10 +126,10 @@ function cellMarkup(
   const { furthest, installedUs, turned } = cell;
   const furthestUs = furthest < 0 ? installedUs : cell.timesUs[furthest];
   const after = furthestUs === undefined || !Number.isFinite(beganUs) ? '' : `+${formatDuration(furthestUs - beganUs)}`;
-  const place = Math.max(0, digests.indexOf(cell.digest));
+  const index = Math.max(0, digests.indexOf(cell.digest));
   const digest =
     digests.length > 1 && cell.digest !== ''
-      ? html`<code class="d${Math.min(place, 2)}">${letters(cell.digest)}</code>`
+      ? html`<code class="d${Math.min(index, 2)}">${letters(cell.digest)}</code>`
       : undefined;
   return html`<td class="cell p${furthest + 1}${turned ? ' turned' : ''}" title="${cellWords(node, cell)}"><i class="bar"></i><span>${after}</span>${digest}</td>`;
 }

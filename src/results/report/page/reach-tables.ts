@@ -61,7 +61,7 @@ ${notable.length === 0 ? undefined : html`<td data-label="try">${nemeses(row.by)
 /** Nemeses as the command line reads them. A line may break after each comma. */
 function nemeses(text: string | undefined): Markup | undefined {
   if (text === undefined) return undefined;
-  return html`<code>${text.split(',').flatMap((one, place) => (place === 0 ? [one] : [html`,<wbr>`, one]))}</code>`;
+  return html`<code>${text.split(',').flatMap((one, index) => (index === 0 ? [one] : [html`,<wbr>`, one]))}</code>`;
 }
 
 function reachedTable(rows: readonly Row[], where: string | undefined): Markup {

@@ -73,7 +73,7 @@ function line({ text, times = 1, source, node, number }: UnusualSign): Markup {
 function entry({ text, source, followers }: UnusualSign): Markup {
   const named = (name: string, at: string | undefined) => html`<code>${functionName(name)}</code>${at && ` (${at})`}`;
   const { first = [], all = 0 } = followers ?? {};
-  const list = first.map((each, place) => html`${place > 0 ? ', ' : ''}${named(each.name, each.source)}`);
+  const list = first.map((each, index) => html`${index > 0 ? ', ' : ''}${named(each.name, each.source)}`);
   const more = all > first.length ? ` and ${grouped(all - first.length)} more` : '';
   return html`enters ${named(text, source)}${all > 0 ? html`<div class="checkfacts">then ${list}${more}</div>` : undefined}`;
 }

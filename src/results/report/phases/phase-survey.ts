@@ -142,7 +142,7 @@ export class PhaseSurvey {
 
   /** Records the sequence number for the first moment at or after `timeUs`. */
   private pass(timeUs: number, sequence: number): void {
-    const place = firstAt(this.moments, (moment) => moment.timeUs >= timeUs);
-    if (place < this.reached.length) this.reached[place] = Math.max(this.reached[place] ?? 0, sequence);
+    const index = firstAt(this.moments, (moment) => moment.timeUs >= timeUs);
+    if (index < this.reached.length) this.reached[index] = Math.max(this.reached[index] ?? 0, sequence);
   }
 }

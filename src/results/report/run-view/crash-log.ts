@@ -21,8 +21,8 @@ export function mainCrashOf({ checks, options }: RunRecord): Finding | undefined
 export function crashLogOf(crash: CrashEvent, logs: readonly LogLine[]): CrashLog | undefined {
   const { node, timeUs } = crash;
   const lines = [...crash.log, ...(crash.sampledStack ?? [])].map(describeLogLine);
-  const place = placeOfReason(crash);
-  const reason = lines[place];
+  const index = indexOfReason(crash);
+  const reason = lines[index];
   if (reason === undefined) return undefined;
   const own = logs.filter((line) => line.node === node);
   const [found] = own
@@ -31,13 +31,13 @@ export function crashLogOf(crash: CrashEvent, logs: readonly LogLine[]): CrashLo
   // The event has nothing from before a panic.
   const earlier = found
     ? own.filter(({ number }) => number < found.number).map(({ text }) => text)
-    : lines.slice(0, place);
+    : lines.slice(0, index);
   const before = earlier.filter((text) => text !== '').slice(-LINES_BEFORE);
-  return { node, before, reason, after: lines.slice(place + 1), number: found?.number };
+  return { node, before, reason, after: lines.slice(index + 1), number: found?.number };
 }
 
 /** The line that has most words of the reason. Without a reason, the node's last words are the best guess. */
-function placeOfReason(crash: CrashEvent): number {
+function indexOfReason(crash: CrashEvent): number {
   const { log, reason } = crash;
   if (reason === undefined) return log.length - 1;
   const last = lineBeforeAbort(crash);

@@ -28,13 +28,13 @@ export class SentEntries {
   news(first: number, entries: readonly unknown[]): Entry[] {
     let old = 0;
     while (old < entries.length && this.known.has(first + old)) old++;
-    const isSame = (place: number) => {
-      const [before, now] = [this.known.get(first + place), this.read(entries[place])];
+    const isSame = (position: number) => {
+      const [before, now] = [this.known.get(first + position), this.read(entries[position])];
       return before?.term === now.term && before?.digest === now.digest;
     };
     if (old > 0 && !(isSame(0) && isSame(old - 1))) old = 0;
     const news = entries.slice(old).map((entry) => this.read(entry));
-    for (const [place, entry] of news.entries()) this.known.set(first + old + place, entry);
+    for (const [position, entry] of news.entries()) this.known.set(first + old + position, entry);
     return news;
   }
 

@@ -32,8 +32,8 @@ describe("a node's trace", () => {
     const bytes = new TextEncoder().encode(text);
     const events: TraceEvent[] = [];
     async function* pieces() {
-      const places = [...cuts, bytes.length].sort((a, b) => a - b);
-      for (const [index, to] of places.entries()) yield bytes.subarray(places[index - 1] ?? 0, to);
+      const indexes = [...cuts, bytes.length].sort((a, b) => a - b);
+      for (const [index, to] of indexes.entries()) yield bytes.subarray(indexes[index - 1] ?? 0, to);
     }
     const unreadable = await readTrace({
       node: 'n1',

@@ -76,8 +76,8 @@ describe('faults in the simulator', () => {
     const { clock, faults } = cluster;
     await cluster.run(async () => {
       for (let afterUs = 0; afterUs <= 600_000; afterUs += 20_000) {
-        const both = delays.map(async (byMs, place) => {
-          await sleep(clock, place * afterUs);
+        const both = delays.map(async (byMs, index) => {
+          await sleep(clock, index * afterUs);
           const slow = await faults.inject({ kind: 'disk-slow', nodes: ['n1'], byMs });
           return [slow.probe, await slow.undo()];
         });

@@ -51,7 +51,7 @@ it('nodes are leaderless if no leader could be cut off, and unmeasured if they n
 
 it('nodes whose followers refuse get three times the load in a hunt', () => {
   const writes = (kind: 'ok' | 'fail', node: string, fromMs: number): RunEvent[] =>
-    [0, 1, 2].map((place) => ({ kind, node, timeUs: 1000 * (fromMs + place), process: place, f: 'write' }));
+    [0, 1, 2].map((index) => ({ kind, node, timeUs: 1000 * (fromMs + index), process: index, f: 'write' }));
   const most = (...others: RunEvent[][]) => {
     const timing = timingOf(writes('ok', 'n1', 100), cut(1000, 2000), ...others);
     return guestScale(timing).mostOperations;
@@ -79,7 +79,7 @@ it("a server's figures are its start, its restart, its rate before the first fau
     operation('write', atMs, atMs + 10).map((event) => ({ ...event, node }));
   const events: RunEvent[] = [
     ...(['setup', 'load'] as const).map((phase) => ({ kind: 'phase', phase, timeUs: 4_000_000 }) as const),
-    ...Array.from({ length: 100 }, (_, place) => writeAt('n2', 4000 + 20 * place)).flat(),
+    ...Array.from({ length: 100 }, (_, index) => writeAt('n2', 4000 + 20 * index)).flat(),
     fault(isolated, 'inject', 6010, 6100),
     ...[...writeAt('n2', 6200), ...writeAt('n3', 9000)],
     fault(isolated, 'heal', 9100, 9200),

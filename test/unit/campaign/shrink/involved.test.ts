@@ -9,10 +9,10 @@ const SECOND = 1e6;
 const options: ScheduledRun = {
   ...runOptions({ system: 'raft', timeLimitMs: 60_000 }),
   schedule: {
-    faults: [0, 1, 2, 3, 4, 5].map((place) => ({
-      fromUs: (10 * place + 2) * SECOND,
-      untilUs: (10 * place + 5) * SECOND,
-      nemesis: `episode ${place + 1}`,
+    faults: [0, 1, 2, 3, 4, 5].map((index) => ({
+      fromUs: (10 * index + 2) * SECOND,
+      untilUs: (10 * index + 5) * SECOND,
+      nemesis: `episode ${index + 1}`,
       fault: { kind: 'kill', nodes: ['n1'] },
     })),
     operations: Array.from({ length: 60 }, (_, number) => ({ atUs: number * SECOND, number })),

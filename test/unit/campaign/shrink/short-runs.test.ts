@@ -21,16 +21,16 @@ function failingWith(letters: string, failure = LOST, servedUntilUs = Number.POS
   const options = runOptions({
     system: 'raft',
     seed: 1,
-    nemeses: names.map((name, place) => ({ name, options: { episode: String(place + 1) } })),
+    nemeses: names.map((name, index) => ({ name, options: { episode: String(index + 1) } })),
   });
-  const faults = names.map((nemesis, place) => ({
-    fromUs: (10 * place + 2) * SECOND,
-    untilUs: (10 * place + 5) * SECOND,
+  const faults = names.map((nemesis, index) => ({
+    fromUs: (10 * index + 2) * SECOND,
+    untilUs: (10 * index + 5) * SECOND,
     nemesis,
     fault: { kind: 'kill', nodes: ['n1'] } as const,
   }));
-  const episodesUs = names.map((_, place) => (10 * place + 1) * SECOND);
-  const leaders = names.map((_, place) => ({ fromUs: 10 * place * SECOND, node: `n${1 + (place % 3)}` }));
+  const episodesUs = names.map((_, index) => (10 * index + 1) * SECOND);
+  const leaders = names.map((_, index) => ({ fromUs: 10 * index * SECOND, node: `n${1 + (index % 3)}` }));
   const atUs = 1000 * timeLimitMs + (failure === STUCK ? 60 : -1) * SECOND;
   return {
     options,

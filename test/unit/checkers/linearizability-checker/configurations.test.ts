@@ -133,16 +133,16 @@ describe('configurations of a register sweep', () => {
       expect(configurations.keepLast(index % 7 === 0)).toBe(true);
     }
     const { stride, data } = configurations;
-    const places = Array.from({ length: 500 }, (_, index) => index * stride);
-    expect(places.map((at) => data[at + SATISFIED])).toEqual([...Array(500).keys()]);
-    expect(places.map((at) => data[at + TRAIL])).toEqual(Array(500).fill(NO_LINK));
-    expect(places.map((at) => configurations.isResult(at))).toEqual(places.map((_, index) => index % 7 === 0));
-    expect(places.some((at) => configurations.isDead(at))).toBe(false);
+    const indexes = Array.from({ length: 500 }, (_, index) => index * stride);
+    expect(indexes.map((at) => data[at + SATISFIED])).toEqual([...Array(500).keys()]);
+    expect(indexes.map((at) => data[at + TRAIL])).toEqual(Array(500).fill(NO_LINK));
+    expect(indexes.map((at) => configurations.isResult(at))).toEqual(indexes.map((_, index) => index % 7 === 0));
+    expect(indexes.some((at) => configurations.isDead(at))).toBe(false);
     // The last configurations are compared like the first ones.
     const made = configurations.copy(300 * stride);
     (configurations.data[made + SATISFIED] as number) |= 1024;
     expect(configurations.keepLast(false)).toBe(true);
-    expect(places.filter((at) => configurations.isDead(at))).toEqual([300 * stride]);
+    expect(indexes.filter((at) => configurations.isDead(at))).toEqual([300 * stride]);
     configurations.copy(301 * stride);
     expect(configurations.keepLast(false)).toBe(false);
   });

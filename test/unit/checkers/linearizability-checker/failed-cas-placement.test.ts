@@ -48,7 +48,7 @@ function placed(updates: History, observers: History) {
   const opOf = (source: number) => problem.sources.indexOf(source);
   const order = updates.map((_, index) => opOf(index));
   let looks = 0;
-  const places = placeFailedCas(
+  const positions = placeFailedCas(
     problem,
     order,
     observers.map(({ input }, index) => ({ op: opOf(updates.length + index), forbidden: input.value })),
@@ -59,8 +59,8 @@ function placed(updates: History, observers: History) {
     },
     () => void looks++,
   );
-  const isComplete = places?.length === problem.size && isLinearization(register, problem, places);
-  return { found: places?.map((op) => problem.sources[op] as number), isComplete, looks };
+  const isComplete = positions?.length === problem.size && isLinearization(register, problem, positions);
+  return { found: positions?.map((op) => problem.sources[op] as number), isComplete, looks };
 }
 
 /**
@@ -211,7 +211,7 @@ describe('failed compare-and-sets', () => {
     expect(placed([replace(0, 2, 14, 30), write(1, 0, 40)], [not(0, 12, 13)]).found).toBeUndefined();
   });
 
-  it('can move a value forward by up to 63 places, or back by up to 64', () => {
+  it('can move a value forward by up to 63 positions, or back by up to 64', () => {
     const later = (between: number) => {
       const others = Array.from({ length: between }, (_, index) => write(100 + index, 14, 40));
       return placed([write(1, 0, 9), ...others, write(2, 11, 30)], [not(1, 12, 13)]).found;
@@ -246,7 +246,7 @@ describe('failed compare-and-sets', () => {
     expect(placed([write(5, 0, 20), ...twice], [not(1, 12, 13)]).found).toEqual([1, 0, 5, 2, 3, 4]);
   });
 
-  it('are ordered by their calls if they have the same place, in whatever order they are listed', () => {
+  it('are ordered by their calls if they have the same position, in whatever order they are listed', () => {
     for (const count of [3, 400]) {
       const observers = Array.from({ length: count }, (_, index) => not(7, 2 * index + 2, 2 * index + 3));
       const updates = [write(1, 0, 1), write(7, 1000, 1001), write(2, 1002, 1003)];

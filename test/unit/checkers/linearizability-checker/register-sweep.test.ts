@@ -49,8 +49,8 @@ function crashedHistory(seed: number): RegisterHistory {
 /** Shuffles a list, because operations may be listed in any order. */
 function shuffled<Item>(random: Random, items: readonly Item[]): Item[] {
   return items
-    .map((item) => ({ item, place: random.float() }))
-    .sort((left, right) => left.place - right.place)
+    .map((item) => ({ item, rank: random.float() }))
+    .sort((left, right) => left.rank - right.rank)
     .map(({ item }) => item);
 }
 

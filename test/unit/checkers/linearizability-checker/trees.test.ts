@@ -4,24 +4,24 @@ import { MaximumTree } from '../../../../src/checkers/linearizability-checker/mo
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sampled, seeds } from '../../../support/samples.js';
 
-describe('a tree of places', () => {
+describe('a tree over indexes', () => {
   sampled(it)('finds the first place that no interval covers, while intervals are removed', () => {
     for (const seed of seeds(300)) {
       const random = new Random(seed);
-      const places = random.int(1, 40);
+      const length = random.int(1, 40);
       const intervals = Array.from({ length: random.int(0, 30) }, () => {
-        const from = random.int(0, places - 1);
-        return { from, to: random.int(from, places - 1) };
+        const from = random.int(0, length - 1);
+        return { from, to: random.int(from, length - 1) };
       });
-      const counts = new Int32Array(places);
+      const counts = new Int32Array(length);
       for (const { from, to } of intervals)
-        for (let place = from; place < to; place++) counts[place] = 1 + (counts[place] ?? 0);
+        for (let index = from; index < to; index++) counts[index] = 1 + (counts[index] ?? 0);
       const tree = new CoverageTree(counts);
       for (const { from, to } of [{ from: 0, to: 0 }, ...random.shuffle(intervals)]) {
-        for (let place = from; place < to; place++) counts[place] = (counts[place] as number) - 1;
+        for (let index = from; index < to; index++) counts[index] = (counts[index] as number) - 1;
         tree.lower(from, to);
-        const found = Array.from({ length: places }, (_, place) => tree.firstUncovered(place));
-        expect(found, `seed ${seed}`).toEqual(Array.from({ length: places }, (_, place) => counts.indexOf(0, place)));
+        const found = Array.from({ length }, (_, index) => tree.firstUncovered(index));
+        expect(found, `seed ${seed}`).toEqual(Array.from({ length }, (_, index) => counts.indexOf(0, index)));
       }
     }
   });
@@ -32,12 +32,12 @@ describe('a tree of places', () => {
       const numbers = new Int32Array(random.int(1, 40));
       const tree = new MaximumTree(numbers.length);
       for (let step = 0; step < 30; step++) {
-        const place = random.int(0, numbers.length - 1);
+        const index = random.int(0, numbers.length - 1);
         // Adding `step` keeps the nonzero values distinct, as ranks are.
         const value = random.chance(0.3) ? 0 : 100 * random.int(1, 1_000) + step;
-        numbers[place] = value;
-        tree.set(place, value);
-        expect(tree.at(place)).toBe(value);
+        numbers[index] = value;
+        tree.set(index, value);
+        expect(tree.at(index)).toBe(value);
         const from = random.int(0, numbers.length);
         const to = random.int(from, numbers.length);
         const greatest = Math.max(0, ...numbers.subarray(from, to));

@@ -164,11 +164,11 @@ describe('the monitor of unique writes', () => {
     expect(monitored.monitor({ ...problem, pulse() {} })).toMatchObject({ failedAt: problem.returnRank[2] });
     // The monitor checks refused updates last. If one may have made the history illegal earlier, it names no return.
     const refused = { ...cas(7, 8, 0), output: false };
-    for (const [place, failedAt] of [
+    for (const [index, failedAt] of [
       [0, undefined],
       [10, 4],
     ] as const) {
-      const withRefused = [{ ...refused, call: place, return: place + 1 }, write(1, 1), read(2, 3), read(1, 5)];
+      const withRefused = [{ ...refused, call: index, return: index + 1 }, write(1, 1), read(2, 3), read(1, 5)];
       const ranked = problemFor(withRefused);
       const result = monitored.monitor({ ...ranked, pulse() {} });
       expect(result?.verdict === 'illegal' && result.failedAt).toBe(failedAt && ranked.returnRank[2]);

@@ -104,10 +104,10 @@ describe('with traitors', () => {
 
   /** The result if the nodes n1, n2, … report these commit indexes throughout the run. */
   function judged(indexes: readonly number[], ...faults: RunEvent[]) {
-    const nodes = indexes.map((_, place) => `n${place + 1}`);
+    const nodes = indexes.map((_, index) => `n${index + 1}`);
     const health = new Health();
     const checker = new CatchUp(health, nodes, 40_000);
-    const all = (atS: number) => indexes.map((index, place) => reports(atS, `n${place + 1}`, index));
+    const all = (atS: number) => indexes.map((index, position) => reports(atS, `n${position + 1}`, index));
     for (const event of [...all(0), ...faults, ...all(1), phase(2000, 'final'), ...all(43)])
       for (const each of [health, checker]) each.observe(event);
     return checker.conclude();

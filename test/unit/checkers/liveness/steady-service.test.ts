@@ -345,7 +345,7 @@ it('a sharded system must serve every key, and may change its leaders', async ()
 
 it('in a lean run, an outage counts only if a dozen operations went unserved in it', async () => {
   const verdictWith = async (operations: number) => {
-    const waiting = Array.from({ length: operations }, (_, place) => invoke(1100 + 100 * place, 2 + place, 'write'));
+    const waiting = Array.from({ length: operations }, (_, index) => invoke(1100 + 100 * index, 2 + index, 'write'));
     return (await judgeWith({ isLean: true }, ...RUN, ...waiting, ...served(9000, 30_000))).verdict;
   };
   expect([await verdictWith(3), await verdictWith(12)]).toEqual(['valid', 'invalid']);

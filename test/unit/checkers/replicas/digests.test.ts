@@ -106,8 +106,8 @@ describe('the digests of the replicas', () => {
 
   it('are not looked for in fields of that name that mean something else', () => {
     const others = [7, 'yes', { index: 9 }, { index: '9', digest: 'a' }, [1, 2], null];
-    const events = others.map((applied, place) => status(place, 'n1', { applied, digest: place } as never));
-    expect(judged(events).conclude()).toEqual(judged(others.map((_, place) => status(place, 'n1', {}))).conclude());
+    const events = others.map((applied, index) => status(index, 'n1', { applied, digest: index } as never));
+    expect(judged(events).conclude()).toEqual(judged(others.map((_, index) => status(index, 'n1', {}))).conclude());
   });
 });
 
@@ -116,9 +116,9 @@ describe('each separate occurrence of damage', () => {
   const reports = (words: string, repeats = [0, 0.1]) =>
     words
       .split(' ')
-      .flatMap((word, place) =>
+      .flatMap((word, index) =>
         [...word].flatMap((digest, node) =>
-          repeats.map((later) => once(place + later, `n${node + 1}`, place + 1, digest)),
+          repeats.map((later) => once(index + later, `n${node + 1}`, index + 1, digest)),
         ),
       );
   const told = (words: string) =>

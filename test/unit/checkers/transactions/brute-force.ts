@@ -117,12 +117,12 @@ function precedes(first: Transaction, second: Transaction, realTime: boolean): b
  */
 function readsSnapshots({ model, order }: Explanation): boolean {
   const states: State[] = [new Map()];
-  return order.every((transaction, place) => {
+  return order.every((transaction, index) => {
     const written = keysWritten(transaction);
     const reads = states.some(
       (snapshot, taken) =>
         run(model, snapshot, transaction) !== undefined &&
-        order.slice(taken, place).every((since) => [...keysWritten(since)].every((key) => !written.has(key))),
+        order.slice(taken, index).every((since) => [...keysWritten(since)].every((key) => !written.has(key))),
     );
     const writes = { ...transaction, operations: transaction.operations.filter(isWrite) };
     states.push(run(model, states.at(-1) as State, writes) as State);
@@ -220,10 +220,12 @@ function agreesWithReads({ model, order, transactions }: Explanation): boolean {
     let agreed = longest.length;
     while (contradicted(agreed)) agreed--;
     const ofKey = writes.filter((write) => write.key === key);
-    const place = ({ element }: (typeof ofKey)[number]) => {
+    const position = ({ element }: (typeof ofKey)[number]) => {
       const index = longest.slice(0, agreed).indexOf(element);
       return index === -1 ? agreed : index;
     };
-    return ofKey.every((left) => ofKey.every((right) => place(left) >= place(right) || left.writer <= right.writer));
+    return ofKey.every((left) =>
+      ofKey.every((right) => position(left) >= position(right) || left.writer <= right.writer),
+    );
   });
 }

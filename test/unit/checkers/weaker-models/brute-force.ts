@@ -13,7 +13,7 @@ export function isSequential<State, Input, Output>(
     if (operations.every((operation, index) => done.has(index) || operation.return === undefined)) return true;
     return operations.some((operation, index) => {
       if (done.has(index)) return false;
-      if (operations.some((other, place) => !done.has(place) && isBefore(operations, place, index, other)))
+      if (operations.some((other, position) => !done.has(position) && isBefore(operations, position, index, other)))
         return false;
       const key = model.partition?.(operation.input) ?? '';
       const state = states.get(key) ?? model.init;
@@ -32,20 +32,20 @@ export function isSequential<State, Input, Output>(
 }
 
 /**
- * Whether the operation at `place` comes before that at `index` in the same process. A crashed operation comes before
- * no other.
+ * Whether the operation at `position` comes before that at `index` in the same process. A crashed operation comes
+ * before no other.
  */
 function isBefore<Input, Output>(
   operations: Operations<Input, Output>,
-  place: number,
+  position: number,
   index: number,
-  other = operations[place] as Operation<Input, Output>,
+  other = operations[position] as Operation<Input, Output>,
 ): boolean {
   const operation = operations[index] as Operation<Input, Output>;
-  if (place === index || other.process !== operation.process || other.return === undefined) return false;
+  if (position === index || other.process !== operation.process || other.return === undefined) return false;
   if (other.call !== operation.call) return other.call < operation.call;
   const end = operation.return ?? Number.POSITIVE_INFINITY;
-  return other.return === end ? place < index : other.return < end;
+  return other.return === end ? position < index : other.return < end;
 }
 
 export interface Sessions {

@@ -9,8 +9,8 @@ import {
   straightEffect,
 } from '../../../../src/conformance/engine/straight-code.js';
 
-const guard = (holds: () => boolean, place: number): Guard<object, unknown> => ({
-  name: `G${place}`,
+const guard = (holds: () => boolean, index: number): Guard<object, unknown> => ({
+  name: `G${index}`,
   statement: '',
   holds,
 });
@@ -29,7 +29,7 @@ describe.each(['allowed', 'forbidden'])('where code from strings is %s', (mode) 
   it('the first failed guard is that of the loop, also for other guards of the same names', () => {
     fc.assert(
       fc.property(fc.array(fc.boolean(), { maxLength: 4 }), (results) => {
-        const guards = results.map((result, place) => guard(() => result, place));
+        const guards = results.map((result, index) => guard(() => result, index));
         expect(inMode((name) => firstFailedOf(name, guards))({}, {}, 0)).toBe(failedGuard(guards, {}, {}, 0));
       }),
     );
@@ -53,11 +53,11 @@ describe.each(['allowed', 'forbidden'])('where code from strings is %s', (mode) 
   it.each([0, 1, 2])('a violation of invariant %i is not missed', (violated) => {
     const mayViolate = inMode((name) =>
       mayViolateOf(
-        [0, 1, 2].map((place) => ({
+        [0, 1, 2].map((index) => ({
           name,
           section: '',
           statement: '',
-          violation: () => (place === violated ? '' : undefined),
+          violation: () => (index === violated ? '' : undefined),
         })),
       ),
     );

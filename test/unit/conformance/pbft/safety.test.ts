@@ -427,11 +427,11 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     await breaks('NoVoteAfterViewChange', leaves('n1', 1), ...multicast('n1', prePrepare(0, 4), []));
     const late = (from: string) => {
       const lines = orders(4, { checkpoints: false });
-      const place = lines.findIndex(([node, { name }]) => node === 'n2' && name === from);
+      const index = lines.findIndex(([node, { name }]) => node === 'n2' && name === from);
       return [
-        ...lines.slice(0, place),
+        ...lines.slice(0, index),
         ...left,
-        ...lines.slice(place).filter(([node, step]) => node !== 'n2' || step.name === from || step.name === 'Receive'),
+        ...lines.slice(index).filter(([node, step]) => node !== 'n2' || step.name === from || step.name === 'Receive'),
       ];
     };
     await breaks('NoVoteAfterViewChange', ...late('CommittedLocal'));

@@ -251,7 +251,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
   });
 
   it('a replica accepts exactly the pre-prepares with which a new view begins', async () => {
-    const place = IN_VIEW_1.findIndex(isOf('n4', 'AcceptPrePrepare'));
+    const position = IN_VIEW_1.findIndex(isOf('n4', 'AcceptPrePrepare'));
     await diverges(
       'HandleNewView',
       withChanged(IN_VIEW_1, 'n4', 'AcceptPrePrepare', { digest: 'd33' }),
@@ -259,7 +259,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     );
     await diverges(
       'HandleNewView',
-      [...IN_VIEW_1.filter((_, index) => index !== place), next('n4')],
+      [...IN_VIEW_1.filter((_, index) => index !== position), next('n4')],
       'accept all pre-prepares in the NEW-VIEW for view 1',
     );
   });

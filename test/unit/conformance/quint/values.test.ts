@@ -87,7 +87,7 @@ it('large sets and maps have the values that Quint computes', () => {
     action add(n) = all { not(seen.mapBy(x => x).keys().contains(n)), seen' = Set(n).union(seen).union(Set(-n)) }
     action drop(n) = all { n.in(seen.mapBy(x => x).keys()), seen' = seen.exclude(Set(n)) }
     val AsCopied = seen == seen.map(x => x) and Set(seen).contains(seen.filter(_ => true))`);
-  const numbers = Array.from({ length: 40 }, (_, place) => place + 1);
+  const numbers = Array.from({ length: 40 }, (_, index) => index + 1);
   const events = [
     ...numbers.map((number) => ({ action: 'add', args: [number] })),
     { action: 'drop', args: [1], state: { seen: [...numbers.slice(1), ...numbers.map((number) => -number)] } },

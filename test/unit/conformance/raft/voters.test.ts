@@ -4,7 +4,7 @@ import { Configurations } from '../../../../src/conformance/raft/voters.js';
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const configurations = new Configurations(NODES);
 const of = (voters: string[], next?: string[], learners?: string[]) => configurations.of({ voters, next, learners });
-const having = (nodes: string[]) => (place: number) => nodes.includes(NODES[place] ?? '');
+const having = (nodes: string[]) => (nodeIndex: number) => nodes.includes(NODES[nodeIndex] ?? '');
 
 describe('voters', () => {
   it('are all nodes until the configuration changes', () => {

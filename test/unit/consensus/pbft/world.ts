@@ -215,15 +215,15 @@ export class PbftWorld {
   at(timeUs: number, happen: () => void): void {
     const happening = { atUs: timeUs, order: this.order++, happen };
     const { queue } = this;
-    let place = queue.length;
+    let index = queue.length;
     queue.push(happening);
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       if (!isBefore(happening, queue[parent] as Happening)) break;
-      queue[place] = queue[parent] as Happening;
-      place = parent;
+      queue[index] = queue[parent] as Happening;
+      index = parent;
     }
-    queue[place] = happening;
+    queue[index] = happening;
   }
 
   /** Lets virtual time pass until `isDone`, but at most `forMs`. Returns whether it is done. */
@@ -246,16 +246,16 @@ export class PbftWorld {
     const { queue } = this;
     const last = queue.pop() as Happening;
     if (queue.length === 0) return;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      let child = 2 * place + 1;
+      let child = 2 * index + 1;
       if (child >= queue.length) break;
       if (child + 1 < queue.length && isBefore(queue[child + 1] as Happening, queue[child] as Happening)) child++;
       if (!isBefore(queue[child] as Happening, last)) break;
-      queue[place] = queue[child] as Happening;
-      place = child;
+      queue[index] = queue[child] as Happening;
+      index = child;
     }
-    queue[place] = last;
+    queue[index] = last;
   }
 
   private replica(id: NodeId): Replica {

@@ -52,8 +52,8 @@ describe('checkTraceFiles with the specification of PBFT', () => {
 
   it('rejects a trace in which a step is missing', async () => {
     const turned = trace.find(({ name }) => name === 'Turn')?.node;
-    const place = trace.findIndex(({ name, node }) => name === 'Prepared' && node !== turned);
-    const { verdict, checks } = await check([write(trace.filter((_, index) => index !== place))]);
+    const position = trace.findIndex(({ name, node }) => name === 'Prepared' && node !== turned);
+    const { verdict, checks } = await check([write(trace.filter((_, index) => index !== position))]);
     expect(verdict).toBe('invalid');
     expect(checks[1]?.summary).toMatch(/^Not steps of PBFT \(Handle/);
   });

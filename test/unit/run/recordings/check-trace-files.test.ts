@@ -84,10 +84,10 @@ describe('checkTraceFiles', () => {
   );
 
   it('finds a received message that nobody sent', async () => {
-    const place = withoutDurability.findIndex(
+    const index = withoutDurability.findIndex(
       ({ name, message }) => name === 'Send' && (message as { type: string }).type === 'AppendEntries',
     );
-    const { node, to, message } = withoutDurability[place] ?? {};
+    const { node, to, message } = withoutDurability[index] ?? {};
     const madeUp = {
       kind: 'trace',
       node: to,
@@ -100,7 +100,7 @@ describe('checkTraceFiles', () => {
       withoutDurability.findIndex((line, at) => at > 10 && line.name === 'InitState'),
     );
     const { checks } = await check([
-      lines([...untilKilled.slice(0, place + 1), madeUp, ...untilKilled.slice(place + 1)]),
+      lines([...untilKilled.slice(0, index + 1), madeUp, ...untilKilled.slice(index + 1)]),
     ]);
     expect(checks.flatMap(brokenRules)).toContain('ReceivedWasSent');
   });
@@ -112,8 +112,8 @@ describe('checkTraceFiles', () => {
     expect(checks[0]?.summary).toMatch(
       /Not recorded: some kinds of messages, completed syncs\. Not checked: .*PersistentBeforeAnswer/,
     );
-    const sung = asEtcd(trace).map((line, place) =>
-      place === 9 ? { ...line, event: { ...(line.event as object), name: 'Sing' } } : line,
+    const sung = asEtcd(trace).map((line, index) =>
+      index === 9 ? { ...line, event: { ...(line.event as object), name: 'Sing' } } : line,
     );
     const partly = await check([lines(sung)]);
     expect(partly.verdict).toBe('unknown');

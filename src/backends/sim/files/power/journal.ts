@@ -41,8 +41,8 @@ export function countBefore(
 ): number {
   let count = changes.length;
   for (const loss of aimed.toReversed()) {
-    const place = changes.slice(0, count).findLastIndex((change) => change && lossOfFile([change], loss));
-    if (place >= least) count = place;
+    const index = changes.slice(0, count).findLastIndex((change) => change && lossOfFile([change], loss));
+    if (index >= least) count = index;
   }
   return count;
 }

@@ -52,9 +52,9 @@ function measuringEpisodes({ kinds }: ScriptedScenarios, hasNoSuccessor: boolean
     : kinds.includes('pause') && { name: 'pause', options: { target: 'leader' } };
   if (!fault) return [];
   const hold = hasNoSuccessor ? { duration: '1000ms' } : { until: 'served', duration: '500ms' };
-  return Array.from({ length: MEASURED_FAULTS }, (_, place) => ({
+  return Array.from({ length: MEASURED_FAULTS }, (_, index) => ({
     nemeses: [
-      { ...fault, options: { ...fault.options, after: 'calm', ...hold, interval: place === 0 ? '1000ms' : '200ms' } },
+      { ...fault, options: { ...fault.options, after: 'calm', ...hold, interval: index === 0 ? '1000ms' : '200ms' } },
     ],
     scenario: fault.name === 'partition' && !hasNoSuccessor ? CUT_OFF_LEADER.name : undefined,
   }));

@@ -91,7 +91,7 @@ export class RunPlanner {
       if (await this.addFrom(source)) break;
     }
     if (!this.begun) return undefined;
-    for (let place = 1; place < episodesFor(this.begun.run); place++)
+    for (let index = 1; index < episodesFor(this.begun.run); index++)
       for (const source of this.dueSources()) if (await this.addFrom(source)) break;
     const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.given.drawer.possible());
     return episodes.length > 0 ? { run, origins: episodes } : undefined;
@@ -169,7 +169,7 @@ function leastTriedFirst<Item extends Counted>(
     const others = namesOf(right).map(tried);
     return (
       namesOf(left)
-        .map((name, place) => tried(name) - (others[place] ?? 0))
+        .map((name, index) => tried(name) - (others[index] ?? 0))
         .find(Boolean) ?? 0
     );
   });

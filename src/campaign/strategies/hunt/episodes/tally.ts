@@ -22,8 +22,8 @@ export function tallyRun(
   const newAmong = (points: readonly number[] = []): number[] =>
     reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
   const numbers = episodeNumbers(options);
-  const episodes = (numbers.length > 0 ? numbers : [1]).map((episode, place) => {
-    const { work = 0, wallMs = 0, failures = [], reached: all } = yields?.episodes[place] ?? {};
+  const episodes = (numbers.length > 0 ? numbers : [1]).map((episode, index) => {
+    const { work = 0, wallMs = 0, failures = [], reached: all } = yields?.episodes[index] ?? {};
     const { source, name, parts = [] } = originOf(episode);
     const points = newAmong(all);
     const finds = failures.filter((failure) => !found.includes(failure));

@@ -99,32 +99,32 @@ export class Configurations {
    * configuration that dominates a marked one inherits the mark.
    */
   keepLast(result: boolean): boolean {
-    const place = (this.count - 1) * this.stride;
+    const position = (this.count - 1) * this.stride;
     const { data, results, stride, usedAt } = this;
-    const value = data[place + VALUE] as number;
+    const value = data[position + VALUE] as number;
     let living = this.byValue.get(value);
     if (living === undefined) {
       living = new Living();
       this.byValue.set(value, living);
     }
-    const { places, satisfied, used } = living;
-    const mySatisfied = data[place + SATISFIED] as number;
-    const myUsed = data[place + usedAt] as number;
+    const { indexes, satisfied, used } = living;
+    const mySatisfied = data[position + SATISFIED] as number;
+    const myUsed = data[position + usedAt] as number;
     let standsIn = result;
     let kept = 0;
     for (let index = 0; index < living.count; index++) {
-      const other = places[index] as number;
+      const other = indexes[index] as number;
       const itsSatisfied = satisfied[index] as number;
       const itsUsed = used[index] as number;
       // A quick pretest: the first word of each bitset nearly always decides.
-      if (((mySatisfied & ~itsSatisfied) | (itsUsed & ~myUsed)) === 0 && this.dominates(other, place)) {
+      if (((mySatisfied & ~itsSatisfied) | (itsUsed & ~myUsed)) === 0 && this.dominates(other, position)) {
         // Drop the new configuration. The loop cannot have removed anything yet: whatever the new configuration
         // dominates, `other` dominates too, so it is already gone.
         this.count--;
         if (result) results[other / stride] = 1;
         return false;
       }
-      if (((itsSatisfied & ~mySatisfied) | (myUsed & ~itsUsed)) === 0 && this.dominates(place, other)) {
+      if (((itsSatisfied & ~mySatisfied) | (myUsed & ~itsUsed)) === 0 && this.dominates(position, other)) {
         data[other + VALUE] = -1;
         if (results[other / stride] === 1) standsIn = true;
         continue;
@@ -133,7 +133,7 @@ export class Configurations {
       kept++;
     }
     living.count = kept;
-    living.add(place, mySatisfied, myUsed);
+    living.add(position, mySatisfied, myUsed);
     results[this.count - 1] = standsIn ? 1 : 0;
     return true;
   }
@@ -152,8 +152,8 @@ export class Configurations {
 
   private append(from: Int32Array, at: number): number {
     const { stride } = this;
-    const place = this.count * stride;
-    if (place + stride > this.data.length) {
+    const position = this.count * stride;
+    if (position + stride > this.data.length) {
       const larger = this.memory.grown(this.data, this.data.length + stride);
       // When copying within this set, read from the grown array.
       if (from === this.data) from = larger;
@@ -163,9 +163,9 @@ export class Configurations {
       this.results = results;
     }
     const { data } = this;
-    for (let index = 0; index < stride; index++) data[place + index] = from[at + index] as number;
+    for (let index = 0; index < stride; index++) data[position + index] = from[at + index] as number;
     this.count++;
-    return place;
+    return position;
   }
 
   private dominates(left: number, right: number): boolean {
@@ -189,23 +189,23 @@ export class Configurations {
  */
 class Living {
   count = 0;
-  places = new Int32Array(64);
+  indexes = new Int32Array(64);
   satisfied = new Int32Array(64);
   used = new Int32Array(64);
 
-  add(place: number, satisfied: number, used: number): void {
-    if (this.count === this.places.length) {
-      this.places = doubled(this.places);
+  add(index: number, satisfied: number, used: number): void {
+    if (this.count === this.indexes.length) {
+      this.indexes = doubled(this.indexes);
       this.satisfied = doubled(this.satisfied);
       this.used = doubled(this.used);
     }
-    this.places[this.count] = place;
+    this.indexes[this.count] = index;
     this.satisfied[this.count] = satisfied;
     this.used[this.count++] = used;
   }
 
   move(from: number, to: number): void {
-    this.places[to] = this.places[from] as number;
+    this.indexes[to] = this.indexes[from] as number;
     this.satisfied[to] = this.satisfied[from] as number;
     this.used[to] = this.used[from] as number;
   }

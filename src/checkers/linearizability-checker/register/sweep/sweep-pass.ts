@@ -185,8 +185,8 @@ export class SweepPass {
       this.waiting.clear();
       this.costLimit = Number.POSITIVE_INFINITY;
       for (let at = 0; at < frontier.count * stride; at += stride) {
-        const place = closure.add(frontier, at);
-        this.keep(closure, place, satisfied(frontier, at));
+        const index = closure.add(frontier, at);
+        this.keep(closure, index, satisfied(frontier, at));
       }
       let rested = 0;
       for (let at = this.waiting.take(); at !== undefined; at = this.waiting.take()) {
@@ -314,11 +314,11 @@ export class SweepPass {
   }
 
   /** Keeps the last configuration unless another dominates it, and queues it for expansion. */
-  private keep(closure: Configurations, place: number, result: boolean): boolean {
-    const cost = closure.costOf(place);
+  private keep(closure: Configurations, index: number, result: boolean): boolean {
+    const cost = closure.costOf(index);
     if (result) this.costLimit = Math.min(this.costLimit, cost + this.settings.slack);
     const kept = closure.keepLast(result);
-    if (kept) this.waiting.add(place, cost);
+    if (kept) this.waiting.add(index, cost);
     return kept;
   }
 
@@ -379,17 +379,17 @@ class CheapestFirst {
   }
 
   /** @param cost must be at least the cost of the last configuration taken */
-  add(place: number, cost: number): void {
+  add(index: number, cost: number): void {
     for (let more = this.levels.length; more <= cost; more++) this.levels.push([]);
-    this.levels[cost]?.push(place);
+    this.levels[cost]?.push(index);
   }
 
   take(): number | undefined {
     for (; this.cost < this.levels.length; this.cost++, this.taken = 0) {
-      const place = this.levels[this.cost]?.[this.taken];
-      if (place === undefined) continue;
+      const index = this.levels[this.cost]?.[this.taken];
+      if (index === undefined) continue;
       this.taken++;
-      return place;
+      return index;
     }
     return undefined;
   }

@@ -11,8 +11,8 @@ type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
  */
 export function sameCommands(seen: SeenMessage, leader: LeaderLog, first: number, entries: Entries): boolean {
   const { context, node } = seen;
-  for (const [place, { term, digest }] of entries.entries()) {
-    const index = first + place;
+  for (const [position, { term, digest }] of entries.entries()) {
+    const index = first + position;
     if (term === undefined || digest === undefined || !Number.isInteger(index)) continue;
     const entry = context.cluster.entryAt(index, term);
     const { digest: known } = entry;
@@ -44,11 +44,11 @@ export function sameCommands(seen: SeenMessage, leader: LeaderLog, first: number
 export function agreesWithEarlierLeaders(seen: SeenMessage, leader: LeaderLog): void {
   const { logs, findings } = seen.context;
   const { points } = leader.log;
-  for (const [place, entry] of points.entries()) {
+  for (const [position, entry] of points.entries()) {
     const maker = entry.term < leader.term ? logs.sound(entry.term) : undefined;
     if (maker === undefined || leader.differs) continue;
     findings.checked(PARTIAL_RULES.logMatching);
-    const other = [entry, points[place - 1]].find(
+    const other = [entry, points[position - 1]].find(
       (point) => point && !includes(logs.termAt(maker, point.index), point.term),
     );
     if (other === undefined) continue;

@@ -71,7 +71,7 @@ export class LeaderLogs {
   private readonly byTerm = new Map<number, LeaderLog>();
 
   add(log: LeaderLog): void {
-    this.inOrder.splice(this.placeOf(log.term), 0, log);
+    this.inOrder.splice(this.positionOf(log.term), 0, log);
     this.byTerm.set(log.term, log);
   }
 
@@ -86,22 +86,22 @@ export class LeaderLogs {
   }
 
   allBefore(term: number): LeaderLog[] {
-    return this.inOrder.slice(0, this.placeOf(term));
+    return this.inOrder.slice(0, this.positionOf(term));
   }
 
   /** The nearest leaders of earlier terms, latest first. */
   before(term: number): LeaderLog[] {
-    const place = this.placeOf(term);
-    return this.inOrder.slice(Math.max(0, place - COMPARED), place).reverse();
+    const position = this.positionOf(term);
+    return this.inOrder.slice(Math.max(0, position - COMPARED), position).reverse();
   }
 
   /** The nearest leaders of later terms. */
   after(term: number): LeaderLog[] {
-    const place = this.placeOf(term + 1);
-    return this.inOrder.slice(place, place + COMPARED);
+    const position = this.positionOf(term + 1);
+    return this.inOrder.slice(position, position + COMPARED);
   }
 
-  private placeOf(term: number): number {
+  private positionOf(term: number): number {
     return firstAt(this.inOrder, (log) => log.term >= term);
   }
 
@@ -130,7 +130,7 @@ export class LeaderLogs {
       return !leader.isVoid && from === entry.term && to === entry.term;
     };
     const isKept = (holding: Holding) => {
-      const since = this.inOrder.slice(this.placeOf(holding.term), this.placeOf(term + 1));
+      const since = this.inOrder.slice(this.positionOf(holding.term), this.positionOf(term + 1));
       return since.length <= COMPARED && since.every((leader) => isKeptBy(leader, holding));
     };
     return holdings.filter((holding) => holding.term < term && isKept(holding)).reverse();

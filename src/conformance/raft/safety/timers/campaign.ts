@@ -22,18 +22,18 @@ export class Campaign {
     private readonly term: number,
     readonly isPreVote: boolean,
   ) {
-    this.granted = new Set([node.place]);
+    this.granted = new Set([node.nodeIndex]);
   }
 
-  asks(place: number, request: RaftMessageView, timeUs: Micros): void {
+  asks(nodeIndex: number, request: RaftMessageView, timeUs: Micros): void {
     if (!this.isOwn(request)) return;
     if (this.asked.size === 0) this.dueUs = timeUs + this.timing.heartbeatUs;
-    this.asked.add(place);
+    this.asked.add(nodeIndex);
   }
 
-  hears(place: number, response: RaftMessageView, timeUs: Micros): void {
+  hears(nodeIndex: number, response: RaftMessageView, timeUs: Micros): void {
     if (!this.isOwn(response) || response.granted !== true || this.hasWon) return;
-    this.granted.add(place);
+    this.granted.add(nodeIndex);
     this.hasWon = this.node.voters.lacking((each) => this.granted.has(each)) <= 0;
     if (this.hasWon) this.dueUs = timeUs + this.timing.heartbeatUs;
   }
@@ -48,7 +48,7 @@ export class Campaign {
     this.dueUs = NEVER;
     if (this.hasWon) {
       const next = this.isPreVote ? 'a candidate' : 'leader';
-      const granting = enumerated(timing.ids.filter((_, place) => this.granted.has(place)));
+      const granting = enumerated(timing.ids.filter((_, nodeIndex) => this.granted.has(nodeIndex)));
       timing.suspect(span, () => ({
         rule: 'VotesCounted',
         atUs: dueUs,
@@ -61,7 +61,9 @@ export class Campaign {
       }));
       return;
     }
-    const left = timing.ids.filter((each, place) => each !== id && voters.includes(each) && !this.asked.has(place));
+    const left = timing.ids.filter(
+      (each, nodeIndex) => each !== id && voters.includes(each) && !this.asked.has(nodeIndex),
+    );
     if (left.length === 0) return;
     timing.suspect(span, () => ({
       rule: 'VotersAsked',

@@ -74,8 +74,8 @@ export class Leadership {
 
   private followMembers(timeUs: Micros, firstWithinUs: Micros): void {
     const fresh = { sentUs: timeUs, dueUs: timeUs + firstWithinUs, heardUs: timeUs, firstStamp: undefined };
-    this.followers = this.timing.ids.map((id, place) =>
-      id !== this.node.id && this.voters.isMember(id) ? (this.followers[place] ?? { id, ...fresh }) : undefined,
+    this.followers = this.timing.ids.map((id, nodeIndex) =>
+      id !== this.node.id && this.voters.isMember(id) ? (this.followers[nodeIndex] ?? { id, ...fresh }) : undefined,
     );
     this.dueUs = LONG_AGO;
   }
@@ -84,16 +84,16 @@ export class Leadership {
    * Records a message to a follower. The next one is due within two heartbeat intervals, because a leader may skip the
    * heartbeat after an interval in which it has sent something.
    */
-  sends(place: number, message: RaftMessageView, timeUs: Micros): void {
-    const follower = this.followers[place];
+  sends(nodeIndex: number, message: RaftMessageView, timeUs: Micros): void {
+    const follower = this.followers[nodeIndex];
     if (follower === undefined) return;
     follower.sentUs = timeUs;
     follower.dueUs = timeUs + 2 * this.timing.heartbeatUs;
     follower.firstStamp ??= stampOf(message);
   }
 
-  hears(place: number, response: RaftMessageView, timeUs: Micros): void {
-    const follower = this.followers[place];
+  hears(nodeIndex: number, response: RaftMessageView, timeUs: Micros): void {
+    const follower = this.followers[nodeIndex];
     if (follower !== undefined && stampOf(response) >= (follower.firstStamp ?? 0)) follower.heardUs = timeUs;
   }
 
@@ -247,10 +247,11 @@ export class Leadership {
 
   /** The latest time such that a majority has answered since then. {@link NEVER} if the leader alone is a majority. */
   private majorityHeardUs(): Micros {
-    const times = this.timing.ids.map((id, place) =>
-      id === this.node.id ? NEVER : (this.followers[place]?.heardUs ?? LONG_AGO),
+    const times = this.timing.ids.map((id, nodeIndex) =>
+      id === this.node.id ? NEVER : (this.followers[nodeIndex]?.heardUs ?? LONG_AGO),
     );
-    const isMajority = (sinceUs: Micros) => this.voters.lacking((place) => (times[place] ?? LONG_AGO) >= sinceUs) <= 0;
+    const isMajority = (sinceUs: Micros) =>
+      this.voters.lacking((nodeIndex) => (times[nodeIndex] ?? LONG_AGO) >= sinceUs) <= 0;
     return Math.max(...times.filter(isMajority));
   }
 

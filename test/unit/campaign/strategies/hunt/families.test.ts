@@ -6,7 +6,7 @@ import { freshRun } from '../../../../../src/campaign/drawing/fresh-run.js';
 import { msOf } from '../../../../../src/campaign/drawing/option-space.js';
 import { ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notation.js';
-import { drawSwarm, placeInTable, weighted } from '../../../../../src/campaign/drawing/swarm.js';
+import { drawSwarm, positionInTable, weighted } from '../../../../../src/campaign/drawing/swarm.js';
 import { withoutIdleCues } from '../../../../../src/campaign/drawing/telling-runs.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import { firstRun } from '../../../../../src/campaign/strategies/hunt/episodes/first-run.js';
@@ -85,7 +85,7 @@ describe('the table of families', () => {
     const cluster = { has: () => true, possible: await new RunDrawer(RAFT, catalogue).possible() };
     const taken = new Set<unknown>();
     for (let run = 1; run <= 13; run++)
-      taken.add((await drawSwarm(table, cluster, new Random(run), placeInTable(run, 1))).schedule[0]);
+      taken.add((await drawSwarm(table, cluster, new Random(run), positionInTable(run, 1))).schedule[0]);
     expect(taken.size).toBe(8);
   });
 

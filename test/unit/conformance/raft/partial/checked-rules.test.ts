@@ -298,8 +298,8 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
-const cases = (place: 1 | 2) =>
-  ROWS.flatMap((row) => Object.entries(row[place]).map(([what, lines]) => [row[0], what, lines] as const));
+const cases = (position: 1 | 2) =>
+  ROWS.flatMap((row) => Object.entries(row[position]).map(([what, lines]) => [row[0], what, lines] as const));
 
 describe('a rule of raftPartial', () => {
   it.each(cases(1))('is applied: %s with %s', (rule, _, lines) => {

@@ -13,8 +13,8 @@ const CEILING = 4;
 /** All logs up to a length. Terms never decrease along a log. */
 function allLogs(longest: number): Log[] {
   const logs: Log[] = [[]];
-  for (let place = 0; place < logs.length; place++) {
-    const log = logs[place] as Log;
+  for (let position = 0; position < logs.length; position++) {
+    const log = logs[position] as Log;
     if (log.length === longest) continue;
     for (let term = log.at(-1) ?? 0; term <= CEILING; term++) logs.push([...log, term]);
   }
@@ -123,10 +123,10 @@ describe('what is known of a log', () => {
       if (cut.length > 0) {
         const { known } = twins;
         const prefix = known.open(index, exactly(index));
-        for (let place = 1; place <= index; place++) {
+        for (let position = 1; position <= index; position++) {
           // Entries after the cut no longer bound the terms, so the upper bound may be looser.
-          const { from, to } = prefix.termAt(place, CEILING);
-          const terms = around(cut.map((log) => log[place - 1] as number));
+          const { from, to } = prefix.termAt(position, CEILING);
+          const terms = around(cut.map((log) => log[position - 1] as number));
           expect(from).toBe(terms.from);
           expect(to).toBeGreaterThanOrEqual(terms.to);
         }
@@ -134,7 +134,8 @@ describe('what is known of a log', () => {
       }
       const longest = Math.max(...twins.logs.map(({ length }) => length));
       const grown = allLogs(LONGEST).filter(
-        (log) => log.length === LONGEST && twins.logs.some((old) => old.every((term, place) => log[place] === term)),
+        (log) =>
+          log.length === LONGEST && twins.logs.some((old) => old.every((term, position) => log[position] === term)),
       );
       if (longest < LONGEST) expectEqual({ known: twins.known.grownTo(LONGEST), logs: grown });
     }
@@ -150,7 +151,7 @@ describe('what is known of a log', () => {
         (log) =>
           log.length === base.index + entries.length &&
           (base.term === undefined || has(log, base.index, base.term)) &&
-          entries.every(({ term }, place) => term === undefined || has(log, base.index + 1 + place, term)),
+          entries.every(({ term }, position) => term === undefined || has(log, base.index + 1 + position, term)),
       );
       const known = KnownLog.of(entries, base);
       expect(known === undefined).toBe(logs.length === 0);

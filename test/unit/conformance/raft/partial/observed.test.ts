@@ -54,7 +54,7 @@ describe('events that a trace records completely', () => {
   it('exclude changes of roles if one kind of change never occurs', () => {
     for (const { name } of ROLES) expect(observed([{ name }]).of('a').has('roles')).toBe(false);
     for (const { name } of ROLES) expect(observed(leavingOut(name)).of('a').has('roles')).toBe(false);
-    const apart = observed(ROLES.map((step, place) => ({ ...step, node: place === 0 ? 'b' : 'a' })));
+    const apart = observed(ROLES.map((step, position) => ({ ...step, node: position === 0 ? 'b' : 'a' })));
     expect(['a', 'b', 'c'].map((node) => apart.of(node).has('roles'))).toEqual([true, true, false]);
   });
 

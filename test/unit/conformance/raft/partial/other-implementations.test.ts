@@ -26,7 +26,7 @@ const more = (from: number, count: number) => ({
   term: 1,
   prevLogIndex: from - 1,
   prevLogTerm: from === 1 ? 0 : 1,
-  entries: entries(1, ...Array.from({ length: count }, (_, place) => 10 + from + place)),
+  entries: entries(1, ...Array.from({ length: count }, (_, position) => 10 + from + position)),
   leaderCommit: 1,
 });
 const leaderAdds = (from: number, count: number) =>
@@ -270,7 +270,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     [
       ...['a', 'b', 'c']
         .map((node) => state(node, { voters: [['a', 'b', 'c']] }))
-        .flatMap((line, place) => [starts[place] as TraceLine, line]),
+        .flatMap((line, position) => [starts[position] as TraceLine, line]),
       ...replicated.slice(3),
       ...passed('a', 'd', 'AppendEntries', heartbeat),
       ...passed('a', 'e', 'AppendEntries', heartbeat),
@@ -286,7 +286,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
             ],
           }),
         )
-        .flatMap((line, place) => [starts[place] as TraceLine, line]),
+        .flatMap((line, position) => [starts[position] as TraceLine, line]),
       ...election.slice(3),
       ...passed('a', 'd', 'AppendEntries', { ...heartbeat, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }),
     ],

@@ -192,7 +192,7 @@ const AFTER: Readonly<Record<string, readonly [rules: readonly string[], ...line
 describe('raftPartial', () => {
   it('accepts a legal trace, complete and with parts left out', () => {
     expect(judgePartial(replicated)).toMatchObject({ verdict: 'valid', anomalies: [] });
-    const whole = LEGAL.map(([node, step], place) => ({ ...step, kind: 'trace', timeUs: place, node }) as const);
+    const whole = LEGAL.map(([node, step], position) => ({ ...step, kind: 'trace', timeUs: position, node }) as const);
     for (const [level, strip] of Object.entries(levels)) {
       const { anomalies } = judgePartial(strip(whole));
       expect({ level, told: anomalies.map(({ title }) => title) }).toEqual({ level, told: [] });
@@ -323,5 +323,5 @@ describe('raftPartial', () => {
 });
 
 function wholeTrace() {
-  return LEGAL.map(([node, step], place) => ({ ...step, kind: 'trace', timeUs: place, node }) as const);
+  return LEGAL.map(([node, step], position) => ({ ...step, kind: 'trace', timeUs: position, node }) as const);
 }

@@ -25,14 +25,14 @@ const NAMES = Object.keys(PARTS);
 /** The trace with the node's state after each of its steps. */
 function withStates(lines: readonly TraceLine[]): TraceLine[] {
   const nodes = new Map<string, Record<string, unknown>>();
-  return (lines as readonly TraceEvent[]).flatMap((event, place) => {
+  return (lines as readonly TraceEvent[]).flatMap((event, position) => {
     const own = nodes.get(event.node) ?? {};
     nodes.set(event.node, own);
     Object.assign(own, changedBy(event));
     // Record no state in the middle of a step: a candidate's vote for itself belongs to the same step as
     // `BecomeCandidate`.
     const isOver = event.name !== 'BecomeCandidate' && event.name !== 'Send' && event.name !== 'Receive';
-    return [lines[place] as TraceLine, ...(isOver ? [state(event.node, own)] : [])];
+    return [lines[position] as TraceLine, ...(isOver ? [state(event.node, own)] : [])];
   });
 }
 
@@ -118,7 +118,7 @@ const isVote = ({ message }: TraceLine) =>
 export function traceKinds(most: number): Map<string, TraceKind> {
   const kinds = new Map<string, TraceKind>();
   for (let bits = 1; bits < 2 ** NAMES.length; bits++) {
-    const parts = NAMES.filter((_, place) => bits & (1 << place));
+    const parts = NAMES.filter((_, position) => bits & (1 << position));
     const besides = parts.filter((part) => part !== 'starts').length;
     if (besides > most && parts.length < NAMES.length - most) continue;
     kinds.set(parts.join(', '), only(parts, bits % 3 === 0));

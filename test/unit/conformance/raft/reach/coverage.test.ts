@@ -599,7 +599,7 @@ describe('the kept terms', () => {
   it('are few; a forgotten term counts if all nodes have left it', () => {
     const terms = new Terms(3);
     for (let term = 1; term <= 5000; term++) {
-      for (const place of [0, 1, 2]) terms.enters(place, term);
+      for (const position of [0, 1, 2]) terms.enters(position, term);
       split(terms, term);
     }
     terms.conclude();
@@ -609,7 +609,7 @@ describe('the kept terms', () => {
   it('do not count if they are forgotten before all nodes have left them', () => {
     const terms = new Terms(3);
     for (let term = 1; term <= 1500; term++) {
-      for (const place of [0, 1]) terms.enters(place, term);
+      for (const position of [0, 1]) terms.enters(position, term);
       split(terms, term);
     }
     terms.led(3);

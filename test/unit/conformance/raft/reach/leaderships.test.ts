@@ -7,9 +7,11 @@ const CLOCK_ERROR_US = 10_000;
 
 describe('overlapping leaderships', () => {
   /** Counts the overlaps among these leaderships, which end in the given order. */
-  const overlapping = (...led: readonly (readonly [term: number, place: number, fromUs: number, toUs: number])[]) => {
+  const overlapping = (
+    ...led: readonly (readonly [term: number, nodeIndex: number, fromUs: number, toUs: number])[]
+  ) => {
     const leaderships = new Leaderships();
-    const begun = led.map(([term, place, fromUs]) => leaderships.begin(place, term, 1, fromUs));
+    const begun = led.map(([term, nodeIndex, fromUs]) => leaderships.begin(nodeIndex, term, 1, fromUs));
     for (const [index, leadership] of begun.entries()) leaderships.end(leadership, led[index]?.[3] ?? 0);
     return leaderships.overlapping;
   };
@@ -45,8 +47,8 @@ describe('overlapping leaderships', () => {
   it('are searched among the latest 256', () => {
     const after = (count: number) => {
       const leaderships = new Leaderships();
-      const lead = (place: number, term: number, fromUs: number) =>
-        leaderships.end(leaderships.begin(place, term, 1, fromUs), fromUs + 100_000);
+      const lead = (nodeIndex: number, term: number, fromUs: number) =>
+        leaderships.end(leaderships.begin(nodeIndex, term, 1, fromUs), fromUs + 100_000);
       lead(0, 1, 0);
       for (let other = 0; other < count; other++) lead(1, 2 + other, 1_000_000 * (other + 1));
       lead(2, 1000, 0);

@@ -8,17 +8,17 @@ describe('Cluster', () => {
   it('forgets entries that all nodes have compacted', () => {
     const cluster = new Cluster(['n1'], undefined, 2);
     const [node] = cluster.members as [RaftNode];
-    const entries = Array.from({ length: 10 }, (_, place) => entry(1, 100 + place));
+    const entries = Array.from({ length: 10 }, (_, position) => entry(1, 100 + position));
     extend(cluster, node, entries);
     cluster.highestCommit = 10;
-    for (const [place, each] of entries.entries()) {
-      const cell = node.cellAt(place + 1);
-      if (cell !== undefined) cluster.committed.set(place + 1, { cell, node: 'n1', timeUs: 0 });
-      cluster.applied.set(place + 1, { entry: each, node: 'n1', timeUs: 0 });
+    for (const [position, each] of entries.entries()) {
+      const cell = node.cellAt(position + 1);
+      if (cell !== undefined) cluster.committed.set(position + 1, { cell, node: 'n1', timeUs: 0 });
+      cluster.applied.set(position + 1, { entry: each, node: 'n1', timeUs: 0 });
     }
     const kept = () => ({
-      committed: entries.filter((_, place) => cluster.committed.get(place + 1) !== undefined).length,
-      applied: entries.filter((_, place) => cluster.applied.get(place + 1) !== undefined).length,
+      committed: entries.filter((_, position) => cluster.committed.get(position + 1) !== undefined).length,
+      applied: entries.filter((_, position) => cluster.applied.get(position + 1) !== undefined).length,
       floor: cluster.tree.floor,
     });
     // The latest compaction of a node does not count, because a crash may undo it.

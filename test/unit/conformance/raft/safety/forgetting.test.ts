@@ -83,13 +83,13 @@ describe('raftSafety with forgotten log beginnings', () => {
   it('checks the logs of leaders before it forgets them', async () => {
     const lines = compacted(10);
     // n3 becomes leader of term 2 with an empty log after entry 1 was committed. n1 and n2 do not notice.
-    const place = lines.findIndex(([node, { name }]) => node === 'n1' && name === 'AdvanceCommit') + 1;
+    const position = lines.findIndex(([node, { name }]) => node === 'n1' && name === 'AdvanceCommit') + 1;
     const usurps: Line[] = [
       ['n3', { name: 'BecomeCandidate', term: 2 }],
       ['n3', { name: 'BecomeLeader', term: 2, voters: ['n3', 'n2'] }],
       ['n3', { name: 'BecomeFollower', term: 2, leader: null }],
     ];
-    const { forgetful, exact } = await broken([...lines.slice(0, place), ...usurps, ...lines.slice(place)]);
+    const { forgetful, exact } = await broken([...lines.slice(0, position), ...usurps, ...lines.slice(position)]);
     expect(forgetful.filter((kind) => kind === 'LeaderCompleteness')).toEqual(['LeaderCompleteness']);
     expect(exact.filter((kind) => kind === 'LeaderCompleteness')).toEqual(['LeaderCompleteness']);
   });
@@ -105,7 +105,7 @@ describe('raftSafety with forgotten log beginnings', () => {
       ['n3', { name: 'BecomeLeader', term: 3, voters: ['n3', 'n2'] }],
       ['n3', { name: 'BecomeFollower', term: 3, leader: null }],
     ];
-    const fixed = Array.from({ length: 11 }, (_, place) => entry(place === 0 ? 1 : 4, 110 + place));
+    const fixed = Array.from({ length: 11 }, (_, position) => entry(position === 0 ? 1 : 4, 110 + position));
     const goesOn: Line[] = [
       ...elect('n1', 4, 'n2', { n1: 10, n2: 10 }),
       ['n3', { name: 'UpdateTerm', term: 4 }],

@@ -23,7 +23,7 @@ function newTree() {
 }
 
 /** The positions of these cells in a log; -1 for cells that are not in it. */
-const placesIn = (log: readonly Cell[], cells: readonly (Cell | null | undefined)[]) =>
+const indexesIn = (log: readonly Cell[], cells: readonly (Cell | null | undefined)[]) =>
   cells.map((cell) => log.indexOf(cell as Cell));
 
 const LONG = [entry(1, 11), entry(1, 12), entry(1, 13), entry(1, 14)];
@@ -32,7 +32,7 @@ describe('LogTree', () => {
   it('shares the cells of equal prefixes, and no others', () => {
     const { child, log } = newTree();
     const first = log(...LONG);
-    expect(placesIn(first, log(...LONG))).toEqual([0, 1, 2, 3, 4]);
+    expect(indexesIn(first, log(...LONG))).toEqual([0, 1, 2, 3, 4]);
     const others = [entry(2, 12), entry(1, 19)].map((other) => child(first[1] as Cell, other, 'n2'));
     expect(new Set([first[2], ...others]).size).toBe(3);
     expect(log(LONG[0] as Cell & { digest: number }, entry(2, 12))[2]).toBe(others[0]);
@@ -63,13 +63,13 @@ describe('LogTree', () => {
     const side = child(cells[1] as Cell, entry(2, 22), 'n2');
     tree.forget(3);
     expect(
-      placesIn(
+      indexesIn(
         cells,
         cells.map(({ parent }) => parent),
       ),
     ).toEqual([-1, -1, -1, -1, 3]);
     expect(
-      placesIn(
+      indexesIn(
         cells,
         cells.map(({ firstChild }) => firstChild),
       ),
@@ -81,7 +81,7 @@ describe('LogTree', () => {
     expect(tree.snapshotEnd(3, 1, 'n2', 0)).toBe(cells[3]);
     tree.forget(4);
     expect(
-      placesIn(
+      indexesIn(
         cells,
         cells.map(({ firstChild }) => firstChild),
       ),
@@ -96,7 +96,7 @@ describe('ancestorAt', () => {
     const cells = log(...LONG);
     const [last] = cells.slice(-1) as [Cell];
     expect(
-      placesIn(
+      indexesIn(
         cells,
         cells.map(({ index }) => ancestorAt(last, index)),
       ),

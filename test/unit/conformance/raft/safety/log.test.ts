@@ -111,7 +111,7 @@ describe('an installed snapshot', () => {
   });
 
   it('AckImpliesDurable: needs a sync even if the log that it replaces was durable', async () => {
-    const old = Array.from({ length: 6 }, (_, place) => entry(0, 41 + place));
+    const old = Array.from({ length: 6 }, (_, position) => entry(0, 41 + position));
     const replaced = [append('n3', 1, 1, ...old), durable('n3', 1, null, 6), installs(4, 1)];
     const answers = send('n3', 'n1', {
       type: 'InstallSnapshotResponse',

@@ -111,8 +111,8 @@ describe('a restart', () => {
     const titles = (afterUs: number, context: { steadyClocks: boolean; leases: boolean }) => {
       const checker = raftSafety({ nodes: NODES, stickToLeaderUs: 500_000, ...context });
       const steps = [init('n1', { term: 1 }), receive('n1', 'n3', requestVote(2, 2, 1)), enters('n1', 2)];
-      for (const [place, [node, step]] of steps.entries())
-        checker.observe({ kind: 'trace', node, timeUs: place === 0 ? 0 : afterUs, ...step });
+      for (const [position, [node, step]] of steps.entries())
+        checker.observe({ kind: 'trace', node, timeUs: position === 0 ? 0 : afterUs, ...step });
       return (checker.conclude(1000) as CheckResult).anomalies.map(({ title, place }) => `${place}: ${title}`);
     };
     expect(titles(499_999, { steadyClocks: true, leases: true })).toEqual([

@@ -171,7 +171,7 @@ describe('the facts about states', () => {
     many.push(append('n1', 1, 3, ...entries), append('n2', 1, 3, ...entries));
     const appliesAll = (node: string, hash: (index: number) => number): Line[] => [
       commits(node, 17_002),
-      ...entries.map((each, place) => applies(node, place + 3, [each], hash(place + 3))),
+      ...entries.map((each, position) => applies(node, position + 3, [each], hash(position + 3))),
     ];
     const far = appliesAll('n1', (index) => index);
     const second = [commits('n2', 2), applies('n2', 1, BOTH, 0xbb), ...appliesAll('n2', (index) => index)];
@@ -185,7 +185,7 @@ describe('the facts about states', () => {
   it('the latest snapshot of a node is kept, however old it is', async () => {
     const entries = Array.from({ length: 16_384 }, (_, index) => entry(1, index + 20));
     const goesOn = [took('n1', 2, 0xaa), append('n1', 1, 3, ...entries), commits('n1', 16_386)];
-    for (const [place, each] of entries.entries()) goesOn.push(applies('n1', place + 3, [each], place));
+    for (const [position, each] of entries.entries()) goesOn.push(applies('n1', position + 3, [each], position));
     const log = [durable('n1', 1, 'n1', 16_386)];
     const restarts = (stateHash: number) =>
       init('n1', { term: 1, votedFor: 'n1', snapshotIndex: 2, snapshotTerm: 1, log: entries, stateHash });

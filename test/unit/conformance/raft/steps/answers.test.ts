@@ -21,8 +21,8 @@ import { init, type Line, receive, send } from '../trace.js';
 
 /** n2 receives a heartbeat of each of these rounds. */
 const rounds = (from: number, to: number): Line[] =>
-  Array.from({ length: to - from + 1 }, (_, place) =>
-    receive('n2', 'n1', { ...entriesAfter(1, 2, 1, [], 1), round: from + place }),
+  Array.from({ length: to - from + 1 }, (_, position) =>
+    receive('n2', 'n1', { ...entriesAfter(1, 2, 1, [], 1), round: from + position }),
   );
 const accepted = (round: number) => send('n2', 'n1', { ...accepts(1, 2), round });
 const RULE = 'AcceptAppendEntriesRequest';

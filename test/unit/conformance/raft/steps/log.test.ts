@@ -191,10 +191,10 @@ describe('the commit index of a leader', () => {
   });
 
   it('AdvanceCommitIndex: stays 0 until a follower has acknowledged', async () => {
-    const place = LEGAL.findIndex(([, { name }]) => name === 'AdvanceCommit');
-    const before = LEGAL.slice(0, place - 1);
+    const position = LEGAL.findIndex(([, { name }]) => name === 'AdvanceCommit');
+    const before = LEGAL.slice(0, position - 1);
     expect(await verdictOf([...before, commits('n1', 1, 1, true)], NODES)).toEqual(['AdvanceCommitIndex']);
-    expect(await verdictOf(LEGAL.slice(0, place + 1), NODES)).toEqual([]);
+    expect(await verdictOf(LEGAL.slice(0, position + 1), NODES)).toEqual([]);
   });
 
   it('AdvanceCommitIndex: three of five nodes must have the entry', async () => {

@@ -25,7 +25,7 @@ const E3 = entry(1, 12);
 const broken = async (lines: readonly Line[], assumed?: Assumed) =>
   (await judgeSteps([...LEGAL, ...lines], assumed)).anomalies
     .map(({ kind }) => kind)
-    .filter((kind, place, all) => all.indexOf(kind) === place);
+    .filter((kind, position, all) => all.indexOf(kind) === position);
 
 describe('steps that a message demands', () => {
   /** A message after which n2 must append an entry. */

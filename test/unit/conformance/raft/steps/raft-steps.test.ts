@@ -100,7 +100,9 @@ describe('raftSteps', () => {
   });
 
   it('goes on after a violation with the state that the trace claims, and describes two violations of each rule', async () => {
-    const three = [entry(1, 1), entry(1, 2), entry(1, 3)].map((added, place) => append('n3', 0, place + 1, added));
+    const three = [entry(1, 1), entry(1, 2), entry(1, 3)].map((added, position) =>
+      append('n3', 0, position + 1, added),
+    );
     const { anomalies, facts } = await judgeSteps([...LEGAL, ...three]);
     expect(anomalies).toHaveLength(2);
     expect(facts.AcceptAppendEntriesRequest).toBe(3);

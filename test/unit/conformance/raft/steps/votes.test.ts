@@ -25,7 +25,7 @@ const E3 = entry(1, 12);
 const broken = async (lines: readonly Line[], assumed?: Assumed) =>
   (await judgeSteps([...LEGAL, ...lines], assumed)).anomalies
     .map(({ kind }) => kind)
-    .filter((kind, place, all) => all.indexOf(kind) === place);
+    .filter((kind, position, all) => all.indexOf(kind) === position);
 
 describe('pre-votes', () => {
   it('PreVote: a late vote does not count as a pre-vote', async () => {
@@ -112,9 +112,9 @@ describe('sent messages', () => {
   });
 
   it('RequestVote: requests of earlier candidacies are checked', async () => {
-    const campaigns = Array.from({ length: 65 }, (_, place) => [
-      become.candidate('n3', place + 1),
-      votes('n3', place + 1, 'n3'),
+    const campaigns = Array.from({ length: 65 }, (_, position) => [
+      become.candidate('n3', position + 1),
+      votes('n3', position + 1, 'n3'),
     ]).flat();
     await holds([...campaigns, send('n3', 'n1', asksVote(1, 0, 0)), send('n3', 'n1', asksVote(2, 0, 0))]);
     await breaks('RequestVote', [...campaigns, send('n3', 'n1', asksVote(1, 7, 1))]);

@@ -16,13 +16,13 @@ export function damage(
 ): { lines: TraceLine[]; what: string } {
   const kindOf = ({ name, message }: TraceLine) => `${name}${message ? ` ${(message as TraceLine).type}` : ''}`;
   const kind = random.pick([...new Set(lines.map(kindOf))]);
-  const place = random.pick([...lines.keys()].filter((each) => kindOf(lines[each] as TraceLine) === kind));
-  const line = lines[place] as TraceLine;
+  const position = random.pick([...lines.keys()].filter((each) => kindOf(lines[each] as TraceLine) === kind));
+  const line = lines[position] as TraceLine;
   switch (random.pick(['drop', 'insert', 'change', 'change', 'change'])) {
     case 'drop':
-      return { lines: lines.toSpliced(place, 1), what: `drop ${kind}` };
+      return { lines: lines.toSpliced(position, 1), what: `drop ${kind}` };
     case 'insert': {
-      const later = random.int(place, Math.min(lines.length - 1, place + 60));
+      const later = random.int(position, Math.min(lines.length - 1, position + 60));
       const { timeUs } = lines[later] as TraceLine;
       return { lines: lines.toSpliced(later + 1, 0, { ...line, timeUs }), what: `insert ${kind}` };
     }
@@ -34,7 +34,7 @@ export function damage(
         return random.pick(nodeIds(servers));
       };
       const what = `change ${kind}.${path.filter((key) => Number.isNaN(Number(key))).at(-1)}`;
-      return { lines: lines.with(place, replaced(line, path, other()) as TraceLine), what };
+      return { lines: lines.with(position, replaced(line, path, other()) as TraceLine), what };
     }
   }
 }

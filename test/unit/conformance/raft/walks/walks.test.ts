@@ -108,8 +108,8 @@ describe('a walk with parts left out', () => {
       fc.noShrink(fc.noBias(fc.nat(traces.length - 1))),
       omissions,
       fc.boolean(),
-      (place, omitted, sorted) => {
-        const { plan, lines } = traces[place] as (typeof traces)[number];
+      (position, omitted, sorted) => {
+        const { plan, lines } = traces[position] as (typeof traces)[number];
         expect(alarms([judgeTrusted(leaveOut(sorted ? nodeByNode(lines) : lines, plan.servers, omitted))])).toEqual([]);
       },
     );

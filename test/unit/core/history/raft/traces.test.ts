@@ -10,7 +10,7 @@ import { inTurn } from '../../../../support/turns.js';
 
 const read = (...lines: string[]) => {
   const reader = new TraceFileReader();
-  const events = lines.flatMap((text, place) => reader.read(text, 'trace.ndjson', place + 1));
+  const events = lines.flatMap((text, position) => reader.read(text, 'trace.ndjson', position + 1));
   return { reader, events };
 };
 

@@ -47,7 +47,7 @@ export function commandAfterRemoval(isHealed: boolean, code = 1) {
     const load = new CommandLoad({
       clock: { nowUs: () => 0 } as Clock,
       programs: { companions: [], start, filesIn: async () => [], diskTroubleOf: () => ({}) },
-      places: 1,
+      slots: 1,
       record: (event) => events.push(event),
       onLine() {},
     });
