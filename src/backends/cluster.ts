@@ -1,4 +1,5 @@
 import type { CheckResult } from '../core/contracts/checker.js';
+import type { RunHas } from '../core/contracts/revisions.js';
 import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import type { Abilities, System } from '../core/contracts/system.js';
 import type { BackendTraits } from '../core/contracts/traits.js';
@@ -65,34 +66,13 @@ export interface SimulatorSettings {
   readonly isUsers: boolean;
   /** Whether the run has few operations and few statuses. */
   readonly isLean: boolean;
-  /** See the run's option `freeLogs`. */
-  readonly hasFreeLogs: boolean;
-  /** See the run's option `pinsHost`. */
-  readonly pinsHost: boolean;
-  /** See the run's option `linuxTcp`. */
-  readonly hasLinuxTcp: boolean;
-  /** See the run's option `thrifty`. */
-  readonly isThrifty: boolean;
-  /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
-  readonly skipsIdleWakeups: boolean;
-  /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
-  readonly isOlderLinux: boolean;
-  /** Whether JVMs get code locations and an archive of their classes. False for a schedule from before that. */
-  readonly preparesJvms: boolean;
-  /** Whether guests have the disk of a schedule from before the model of ext4. */
-  readonly isOlderDisk: boolean;
-  /** Whether Assay's library takes the place of a simulated machine's libvoidstar.so. */
-  readonly replacesSdkLibrary: boolean;
+  readonly runHas: RunHas;
   /** Whether the workload is `test-commands`. The machines' programs may then ask for a time without faults. */
   readonly runsCommands: boolean;
-  /** See the run's option `tellsMembers`. */
-  readonly tellsMembers: boolean;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. */
   readonly seesFunctions: boolean;
   /** The functions that faults will wait for, as users type them. They are seen in any library. */
   readonly awaitedFunctions: readonly string[];
-  /** For older schedules: a fault begins at the harness's next event after its entry, and Rust is read like C++. */
-  readonly keepsOldEntries: boolean;
   /** Whether threads may be held at functions. */
   readonly holdsThreads: boolean;
   /** See the run's option `processors`. */
@@ -174,22 +154,12 @@ const DEFAULTS: Settings = {
   isChangeHopeless: () => false,
   isUsers: false,
   isLean: false,
-  hasFreeLogs: true,
-  pinsHost: true,
-  hasLinuxTcp: true,
-  isThrifty: true,
-  skipsIdleWakeups: true,
-  isOlderLinux: false,
-  preparesJvms: true,
-  isOlderDisk: false,
-  replacesSdkLibrary: true,
+  runHas: () => true,
   runsCommands: false,
-  tellsMembers: true,
   seesFunctions: false,
   awaitedFunctions: [],
   holdsThreads: false,
   processors: undefined,
-  keepsOldEntries: false,
   avoided: new AvoidedPlaces(),
   onBusy: () => {},
   onlooker: undefined,

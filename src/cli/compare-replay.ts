@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { runHas } from '../core/contracts/revisions.js';
 import { enumerated } from '../core/kernel/count.js';
 import { differsAtAll, shortHash } from '../core/kernel/program-hash.js';
 import { archived } from '../guests/archive/host.js';
@@ -120,7 +121,9 @@ function whatChanged(earlier: RunRecord, again: RunRecord, flags: readonly strin
   if (changed.length > 0) return `${changed.join(', ')}, which may be the cause`;
   const causes = [
     ...(archived('machine') ? [] : ['a plugin', ...(isLinux ? ['a file that the program reads'] : [])]),
-    ...(isLinux && !again.options.pinsHost ? ["the project's path", 'PATH', "the order of a folder's entries"] : []),
+    ...(isLinux && !runHas(again.options, 'pinsHost')
+      ? ["the project's path", 'PATH', "the order of a folder's entries"]
+      : []),
     'the build of Assay',
   ];
   return `Assay found no change in the program or the machine, so the cause may be ${causes.join(', or ')}. If two replays here differ too, \`assay doctor\` can look for sources of nondeterminism`;

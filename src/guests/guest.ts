@@ -1,5 +1,6 @@
 import type { ProcessFiles } from '../backends/sim/files/process-files.js';
 import type { ProcessStreams } from '../backends/sim/streams/process-streams.js';
+import type { RunHas } from '../core/contracts/revisions.js';
 import type { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Files } from '../core/ports/files.js';
@@ -168,18 +169,9 @@ export interface Kernel extends Equipment {
   readonly sight?: ProcessSight | undefined;
   /** Whether a debugger may look at the process, which must then have its code unchanged. */
   readonly isWatched: boolean;
-  /** See the run's option `thrifty`. */
-  readonly isThrifty: boolean;
-  /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
-  readonly skipsIdleWakeups: boolean;
-  /** Whether Linux lacks what the simulator has gained since the run's schedule was stored. */
-  readonly isOlderLinux: boolean;
-  /** Whether JVMs get code locations and an archive of their classes. False for a schedule from before that. */
-  readonly preparesJvms: boolean;
   /** The adapter's choice of the code that has locations. */
   readonly packages?: readonly string[] | undefined;
-  /** See the run's option `pinsHost`. */
-  readonly pinsHost: boolean;
+  readonly runHas: RunHas;
   /** The outputs that take no time. See the run's option `freeLogs`. */
   readonly freeLogs: readonly ('stdout' | 'stderr')[];
   /** As {@link Machine.writeOutput}, but it heeds `freeLogs`. */

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { ProcessTime } from '../backends/sim/process-time.js';
 import type { World } from '../backends/sim/world.js';
+import type { RunHas } from '../core/contracts/revisions.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 import { functionsNamed, withoutParameters } from '../core/ports/function-names.js';
@@ -61,8 +62,7 @@ export class Sight implements Functions {
     readonly packages: readonly string[] | undefined,
     /** The names that faults wait for, until a function that counts has them. */
     public missing: readonly string[] = [],
-    /** See the cluster's option of this name. */
-    readonly keepsOldEntries = false,
+    readonly runHas: RunHas = () => true,
   ) {}
 
   all(): SeenFunction[] {
@@ -89,7 +89,7 @@ export class Sight implements Functions {
     return new Promise((resolve) => {
       const end = (entered: Entered | undefined): void => {
         if (!waits.delete(wait)) return;
-        if (!this.keepsOldEntries) world.linger();
+        if (this.runHas('promptFaults')) world.linger();
         resolve(entered);
       };
       const functions = new Set(wanted.functions);

@@ -6,6 +6,7 @@ import type {
   NodeObservers,
   SimulatorSettings,
 } from '../backends/cluster.js';
+import { runHas } from '../core/contracts/revisions.js';
 import { AssayError, invariant } from '../core/kernel/errors.js';
 import { runNodes } from '../core/kernel/ids.js';
 import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
@@ -15,13 +16,6 @@ import { awaitedFunctions, awaitsFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
 import { plannedKinds, upgradesOf } from './plan/plan-run.js';
-import {
-  keepsOlderLinux,
-  keepsOldPace,
-  predatesRevision16,
-  predatesRevision18,
-  predatesSdkTools,
-} from './record/corrections.js';
 import type { RunContext } from './run-context.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
@@ -116,19 +110,9 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands, avoi
     isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
     isLean: options.lean === true,
     runsCommands: commands !== undefined,
-    replacesSdkLibrary: !predatesSdkTools(options),
-    skipsIdleWakeups: !keepsOldPace(options),
-    isOlderLinux: keepsOlderLinux(options),
-    preparesJvms: !predatesRevision18(options),
-    isOlderDisk: predatesRevision16(options),
-    isThrifty: options.thrifty === true,
-    tellsMembers: options.tellsMembers === true,
-    hasFreeLogs: options.freeLogs === true,
-    pinsHost: options.pinsHost === true,
-    hasLinuxTcp: options.linuxTcp === true,
+    runHas: (behaviour) => runHas(options, behaviour),
     holdsThreads: options.holdsThreads === true,
     processors: options.processors,
-    keepsOldEntries: predatesRevision18(options),
     avoided,
     seesFunctions: awaitsFunctions(plan) || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],

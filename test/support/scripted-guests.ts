@@ -39,10 +39,10 @@ export class ScriptedGuests {
     seed = 1,
     packages?: readonly string[],
     onCall?: (timeUs: number, node: string, text: string) => void,
-    keepsOldEntries = false,
+    runHas?: Sight['runHas'],
   ) {
     const { world } = this;
-    this.sight = packages && new Sight(world, packages, [], keepsOldEntries);
+    this.sight = packages && new Sight(world, packages, [], runHas);
     const nodes = ['n1', 'n2'];
     const random = new Random(seed);
     this.network = new LinkNetwork(world, nodes, random.fork('network'), [2000, 5000]);

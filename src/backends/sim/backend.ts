@@ -12,13 +12,7 @@ import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Build } from '../build/build.js';
-import {
-  type Backend,
-  type Cluster,
-  type ClusterOptions,
-  type ResolvedClusterOptions,
-  resolveClusterOptions,
-} from '../cluster.js';
+import { type Backend, type Cluster, type ResolvedClusterOptions, resolveClusterOptions } from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
 import { abilitiesFor } from './abilities.js';
 import { HarnessClock } from './clocks.js';
@@ -41,7 +35,7 @@ const BOOT_SPREAD_US = 5000;
 /** What the simulator asks about a system whose nodes are other people's programs. `src/guests` answers. */
 export interface GuestSupport
   extends Required<Pick<Backend, 'abilities' | 'requireStartable' | 'build' | 'programHash' | 'standIn'>> {
-  load(options: ClusterOptions): Promise<(surroundings: Surroundings) => Population>;
+  load(options: ResolvedClusterOptions): Promise<(surroundings: Surroundings) => Population>;
 }
 
 /**

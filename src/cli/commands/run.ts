@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { SWITCHES, type Switch } from '../../core/contracts/revisions.js';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
@@ -8,7 +9,7 @@ import { HEALS, MOST_PROCESSORS, type RunOptions } from '../../results/store/run
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
-import { NEWER_DEFAULTS, switched } from '../../run/plan/newer-defaults.js';
+import { switched } from '../../run/plan/newer-defaults.js';
 import { flagName } from '../../run/record/replay-command.js';
 import {
   checkBudgetFlag,
@@ -188,8 +189,8 @@ function triedFile(text: string): [operation: string, crashes: number] {
   throw badValue('tried-files', text, 'Write each operation with its count, as in sync:/assay/data/log=2.');
 }
 
-function defaultNamed(text: string): (typeof NEWER_DEFAULTS)[number] {
-  const name = NEWER_DEFAULTS.find((each) => flagName(each) === text);
+function defaultNamed(text: string): Switch {
+  const name = SWITCHES.find((each) => flagName(each) === text);
   if (name) return name;
-  throw badValue('turn-off', text, didYouMean(text, NEWER_DEFAULTS.map(flagName)));
+  throw badValue('turn-off', text, didYouMean(text, SWITCHES.map(flagName)));
 }

@@ -89,11 +89,8 @@ export class ClientsMachine implements Machine {
       warnOfReplay: ignore,
       countCalls: ignore,
       showCall: undefined,
-      isThrifty: false,
-      pinsHost: false,
-      skipsIdleWakeups: false,
-      isOlderLinux: false,
-      preparesJvms: false,
+      // The clients' machine is the same in every revision.
+      runHas: (behaviour) => behaviour === 'newerLinux' || behaviour === 'ext4Disk',
       isWatched: false,
       freeLogs: [],
       writeOutput: (to, bytes) => this.writeOutput(to, bytes),

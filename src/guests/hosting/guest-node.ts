@@ -127,7 +127,7 @@ export class GuestNode extends SimNode {
     readonly host = cluster.tcp.host(id) as Host,
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues, cluster.options.system.options);
-    this.disk.isOlder = cluster.options.isOlderDisk;
+    this.disk.isOlder = !cluster.options.runHas('ext4Disk');
     this.disk.avoided = cluster.options.avoided;
     this.disk.onFailedCall = (path) => cluster.options.onDiskError?.(cluster.world.nowUs, id, path);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
@@ -211,12 +211,8 @@ export class GuestNode extends SimNode {
       caveats: this.caveats,
       packages: this.cluster.packages,
       sight: this.cluster.sight,
-      pinsHost: options.pinsHost,
-      skipsIdleWakeups: options.skipsIdleWakeups,
-      isOlderLinux: options.isOlderLinux,
-      preparesJvms: options.preparesJvms,
-      isThrifty: options.isThrifty,
-      freeLogs: !options.hasFreeLogs ? [] : role.read ? ['stderr'] : ['stdout', 'stderr'],
+      runHas: options.runHas,
+      freeLogs: !options.runHas('freeLogs') ? [] : role.read ? ['stderr'] : ['stdout', 'stderr'],
       neededFolders: neededFolders(options.system),
       node: this,
       random: this.random.fork(`process ${this.incarnation}`),

@@ -50,12 +50,8 @@ export interface ProcessContext extends Equipment {
   readonly boot: Boot;
   readonly caveats: Caveats;
   readonly sight?: Sight | undefined;
-  readonly isThrifty: boolean;
-  readonly skipsIdleWakeups: boolean;
-  readonly isOlderLinux: boolean;
-  readonly preparesJvms: boolean;
   readonly packages?: Kernel['packages'];
-  readonly pinsHost: boolean;
+  readonly runHas: Kernel['runHas'];
   /** The time before its first turn. Default: 0. */
   readonly pauseUs?: Micros;
   /** Default: none. */
@@ -147,12 +143,8 @@ export class GuestProcess implements Machine {
       boot,
       sight: context.sight?.of(node.id, time),
       isWatched: world.onlooker !== undefined,
-      pinsHost: context.pinsHost,
-      skipsIdleWakeups: context.skipsIdleWakeups,
-      isOlderLinux: context.isOlderLinux,
+      runHas: context.runHas,
       packages: context.packages,
-      preparesJvms: context.preparesJvms,
-      isThrifty: context.isThrifty,
       isIdle: context.isIdle,
       tools: context.tools,
       callUs: context.callUs,

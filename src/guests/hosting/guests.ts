@@ -57,7 +57,7 @@ export class Guests implements Population {
     private readonly startAndVolumes?: SimStartAndVolumes,
   ) {
     const { world, network, options } = surroundings;
-    this.stalls = options.hasLinuxTcp ? new Stalls(world, options.onTcpWait) : undefined;
+    this.stalls = options.runHas('linuxTcp') ? new Stalls(world, options.onTcpWait) : undefined;
     const tcp = new Tcp(
       world,
       network,
@@ -79,7 +79,7 @@ export class Guests implements Population {
     const { guest, image } = nodeTraitsOf(options.system);
     const packages = (guest ?? image)?.packages;
     this.functions = options.seesFunctions
-      ? new Sight(world, packages, options.awaitedFunctions, options.keepsOldEntries)
+      ? new Sight(world, packages, options.awaitedFunctions, options.runHas)
       : undefined;
     const context = {
       ...surroundings,

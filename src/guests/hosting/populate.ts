@@ -1,5 +1,5 @@
 import { hashOfBuild } from '../../backends/build/build.js';
-import type { ClusterOptions } from '../../backends/cluster.js';
+import type { ClusterOptions, ResolvedClusterOptions } from '../../backends/cluster.js';
 import type { Population, Surroundings } from '../../backends/sim/population.js';
 import { USUAL_START_MS } from '../../backends/sim/world.js';
 import { clusterMachines, needsOrder } from '../../backends/start-and-volumes/machines.js';
@@ -28,7 +28,7 @@ interface Loaded {
   readonly companions?: LoadedCompanions;
 }
 
-export async function loadGuests(options: ClusterOptions): Promise<(surroundings: Surroundings) => Population> {
+export async function loadGuests(options: ResolvedClusterOptions): Promise<(surroundings: Surroundings) => Population> {
   const { facts, roleIn, locate, companions } = await loadMachines(options);
   const startAndVolumesIn = await loadStartAndVolumes(options);
   const startMs = startDateOf(options, locate);

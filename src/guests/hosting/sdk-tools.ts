@@ -10,13 +10,13 @@ import type { GuestWorld } from './guest-world.js';
 export function sdkToolsOf(
   id: MachineId,
   { root }: GuestProgram,
-  { onSdk, runsCommands, replacesSdkLibrary }: GuestWorld['options'],
+  { onSdk, runsCommands, runHas }: GuestWorld['options'],
 ): Record<string, Tool> {
   if (!onSdk || root === undefined) return {};
   const tools: Record<string, Tool> = runsCommands ? { [STOP_FAULTS]: 'stop-faults' } : {};
   const library = posix.join(realPath({ folder: root }, posix.dirname(SDK_LIBRARY)), posix.basename(SDK_LIBRARY));
   if (!lstatSync(join(root, library), { throwIfNoEntry: false })) return tools;
-  if (replacesSdkLibrary) tools[library] = 'voidstar';
+  if (runHas('sdkTools')) tools[library] = 'voidstar';
   else onSdk(0, id, { kind: 'has-library', isOfHost: root === '/' });
   return tools;
 }

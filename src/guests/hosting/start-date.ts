@@ -1,7 +1,7 @@
 // The date at which the simulated clocks start. It depends on the cluster's TLS certificates and never on today's date, so
 // a run still replays when they have expired.
 import { machinesOf } from '../../backends/build/machines.js';
-import type { ClusterOptions } from '../../backends/cluster.js';
+import type { ResolvedClusterOptions } from '../../backends/cluster.js';
 import { USUAL_START_MS } from '../../backends/sim/world.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { askHost } from '../archive/host.js';
@@ -16,14 +16,13 @@ const WRONG_DATE =
 
 /** @param locate where this machine has a path that the nodes see */
 export function startDateOf(
-  { system, systemOptions, isOlderDisk }: ClusterOptions,
+  { system, systemOptions, runHas }: ResolvedClusterOptions,
   locate: (path: string) => string,
 ): number {
   const { guest, image } = nodeTraitsOf(system);
   const chosen = (guest ?? image)?.startDate;
   if (chosen !== undefined) return Date.parse(chosen);
-  // The schedules of the older disk were also recorded at the usual date.
-  if (isOlderDisk) return USUAL_START_MS;
+  if (!runHas('certificateDates')) return USUAL_START_MS;
   const find = (): number => {
     const texts = machinesOf(system, systemOptions).flatMap(({ command }) => {
       const { command: words = [], env = {}, files = {}, beside = {} } = command ?? {};

@@ -81,7 +81,7 @@ export class Breakpoints {
 
   private placesOf({ path, size, modifiedSeconds }: Report<'code'>): Places {
     const { launch, sight } = this;
-    const { packages, keepsOldEntries } = sight.run;
+    const { packages, runHas } = sight.run;
     const onMachine = (each: string): string => pathOnMachine(launch, each);
     if (path.startsWith(`${SEEN_CACHE}/`) && basename(path) === PROBE_FILES.library)
       return probePlacesOf(onMachine(path));
@@ -102,7 +102,11 @@ export class Breakpoints {
       const limit = `Assay cannot see the functions of ${path}, which is on the node's own disk.`;
       return { ...NO_PLACES, limits: role === 'library' && !isNamed ? [] : [limit] };
     }
-    const choice = { role: isNamed ? 'own' : role, packages, ...(keepsOldEntries && { plainRust: true }) } as const;
+    const choice = {
+      role: isNamed ? 'own' : role,
+      packages,
+      ...(!runHas('asyncRust') && { plainRust: true }),
+    } as const;
     const usual = placesOf(path, onMachine, choice);
     sight.run.know(usual.functions);
     const awaited = sight.run.missing;

@@ -30,7 +30,7 @@ export function nodeLaunchOf(command: Command, machine: Machine): Launch {
 function surroundingsOf(command: Command, machine: Machine): Surroundings {
   const { file, binary, args } = command;
   const inherited = { path: pathFor(binary), links: {} };
-  if (!machine.kernel?.pinsHost) return inherited;
+  if (!machine.kernel?.runHas('pinsHost')) return inherited;
   const users = inherited.path.split(':').map((folder) => resolve(folder));
   const search = isShell(binary) ? shellPath([file, ...args, ...Object.values(machine.env)], users) : inherited;
   const project = projectFolder();

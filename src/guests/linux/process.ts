@@ -171,7 +171,7 @@ export class NativeProcess implements Guest {
   private start(): void {
     const { launch, machine } = this;
     const { wire } = this.supervisor;
-    const { boot, streams, showCall, isThrifty, freeLogs, isIdle = false, callUs = 1, processors = 1 } = this.kernel;
+    const { boot, streams, showCall, runHas, freeLogs, isIdle = false, callUs = 1, processors = 1 } = this.kernel;
     const { name, random } = machine;
     this.mirror.restore();
     const fixed = fixedFiles({
@@ -186,7 +186,7 @@ export class NativeProcess implements Guest {
     for (const path of Object.keys(LIVE_FILES)) wire.send('putText', { path, isLive: true });
     for (const segment of boot.segments) wire.send('putSegment', segment);
     // An archive from before that has no answer.
-    if (this.kernel.preparesJvms && askHost('whether JVMs are prepared', [], () => true, false))
+    if (runHas('preparesJvms') && askHost('whether JVMs are prepared', [], () => true, false))
       wire.send('prepareJvms', { path: SEEN_CACHE, pathOnMachine: javaCache() });
     this.supervisor.share(launch, launch.folder ?? machine.folder);
     this.sendCommand(launch.args);
@@ -196,12 +196,12 @@ export class NativeProcess implements Guest {
       reportsCalls: showCall !== undefined,
       hasSites: this.breakpoints !== undefined,
       hasShortcuts: !this.kernel.isWatched && !host.observer,
-      pinsHost: this.kernel.pinsHost,
+      pinsHost: runHas('pinsHost'),
       reportsUses: host.observer !== undefined,
-      isThrifty,
-      skipsIdleWakeups: this.kernel.skipsIdleWakeups,
-      isOlderLinux: this.kernel.isOlderLinux,
-      isOlderDisk: this.kernel.files.isDiskOlder,
+      isThrifty: runHas('thrifty'),
+      skipsIdleWakeups: runHas('skipsIdleWakeups'),
+      isOlderLinux: !runHas('newerLinux'),
+      isOlderDisk: !runHas('ext4Disk'),
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       callUs,
       processors,

@@ -26,7 +26,8 @@ export class Volumes {
   constructor(machines: readonly ClusterMachine[], { world, options }: Surroundings) {
     const random = options.random.fork('volumes');
     this.all = ownedVolumes(machines).map(
-      (volume) => new SharedVolume(volume, world, random.fork(volume.name), options.onNote, options.isOlderDisk),
+      (volume) =>
+        new SharedVolume(volume, world, random.fork(volume.name), options.onNote, !options.runHas('ext4Disk')),
     );
   }
 

@@ -2,6 +2,7 @@ import { healedCommand } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
 import { SETTLED_US } from '../../backends/start-and-volumes/restarts.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
 import { showTime, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
@@ -12,7 +13,6 @@ import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import { untilTcpResumes } from '../faults/tcp-waits.js';
 import type { Observers } from '../features/features.js';
-import { predatesSdkTools } from '../record/corrections.js';
 import type { RunContext } from '../run-context.js';
 import { StoppingClock } from '../stopping-clock.js';
 import { type Phases, Testbed } from '../testbed.js';
@@ -191,7 +191,7 @@ export class CommandPhases implements Phases {
     counter.omissions.push(...found.leftOut);
     for (const sentence of found.leftOut) note(sentence);
     const used = [script.first ?? [], script.drivers, script.anytime, script.closing].flat();
-    for (const machine of predatesSdkTools(plan.options) ? new Set(used.map((command) => command.machine)) : [])
+    for (const machine of runHas(plan.options, 'sdkTools') ? [] : new Set(used.map((command) => command.machine)))
       await this.former.repeatOn(machine);
     return script;
   }

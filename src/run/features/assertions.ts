@@ -1,13 +1,14 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { notJudged } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import { SdkReports } from '../judge/sdk-reports.js';
 import type { RunContext } from '../run-context.js';
 
 /** Records and judges the programs' own assertions. */
 export function addAssertions({ plan, hooks, hasGuests, recorder, recordAnyTime }: RunContext): SdkReports {
   const sdk = new SdkReports(recordAnyTime, (machine, atUs) => recorder.timeline.isCopied(machine, atUs));
-  const isRead = hasGuests ? plan.options.assertions : !nodeTraitsOf(plan.system).hosted;
+  const isRead = hasGuests ? runHas(plan.options, 'assertions') : !nodeTraitsOf(plan.system).hosted;
   const isUnasked = hasGuests && !isRead && plan.options.schedule !== undefined;
   hooks.add({
     onSdk: isRead ? sdk.receive : undefined,

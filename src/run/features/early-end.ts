@@ -1,4 +1,5 @@
 import { LIVELOCK, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import { DeadCluster } from '../judge/dead-cluster.js';
 import { LivelockWatch } from '../judge/livelock-watch.js';
 import type { SdkReports } from '../judge/sdk-reports.js';
@@ -41,7 +42,7 @@ export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
     if (isHealed && hasCrashed) cutOff.end('standstill');
     else if (watch && awaitsSilence) watch.onSilence();
   };
-  const endsInSilence = (plan.options.thrifty && !plan.options.schedule?.shows) || awaitsSilence;
+  const endsInSilence = (runHas(plan.options, 'thrifty') && !plan.options.schedule?.shows) || awaitsSilence;
   const dead = endsInSilence ? new DeadCluster(plan.options, run.liveness, onSilence) : undefined;
   let hasNewViolation = false;
   run.hooks.add({

@@ -1,4 +1,5 @@
 import { hasMetFaults } from '../../checkers/evidence/evidence.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Audit } from '../audit/audit.js';
@@ -145,7 +146,7 @@ function playEpisodes(
       testbed.restarts?.onEpisodeEnd();
       environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults), systemCalls());
       if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
-      if (plan.options.awaitsCatchUp && run.liveness.catchUp?.underLoad?.anomalies.length) return false;
+      if (runHas(plan.options, 'awaitsCatchUp') && run.liveness.catchUp?.underLoad?.anomalies.length) return false;
       return !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits();
     },
   });

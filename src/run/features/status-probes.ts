@@ -1,4 +1,5 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import type { DigestEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
@@ -34,8 +35,8 @@ export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Rep
 
 /** In a lean run, asks the nodes more often from a fault until those that it has spared have a leader. */
 export function addElectionWatch({ run, cluster, poller, injector }: Testbed): void {
-  const { lean, watchesElections, sparesRequests } = run.plan.options;
-  if (!lean || !watchesElections) return;
+  const { options } = run.plan;
+  if (!options.lean || !runHas(options, 'watchesElections')) return;
   const { electionMs = 0 } = run.liveness.limits;
   let sinceUs = 0;
   const electing = (): NodeId[] => {
@@ -45,7 +46,7 @@ export function addElectionWatch({ run, cluster, poller, injector }: Testbed): v
   };
   const hurry = (): void => {
     for (const node of electing()) {
-      if (sparesRequests) poller.askWithin(node, WHILE_ELECTING * usFromMs(electionMs));
+      if (runHas(options, 'sparesRequests')) poller.askWithin(node, WHILE_ELECTING * usFromMs(electionMs));
       else poller.hurry(node, 1);
     }
   };
@@ -63,8 +64,8 @@ export function addElectionWatch({ run, cluster, poller, injector }: Testbed): v
  * reacts only to events, so that the run's schedule polls at the same times.
  */
 export function addRecoveryPolls({ run, cluster, clock, poller }: Testbed): void {
-  const { lean, sparesRequests } = run.plan.options;
-  if (!lean || !sparesRequests) return;
+  const { options } = run.plan;
+  if (!options.lean || !runHas(options, 'sparesRequests')) return;
   const { health, catchUp } = run.liveness;
   const hurryLaggards = (): void => {
     for (const node of catchUp?.underLoad?.awaited(clock.nowUs()) ?? []) poller.hurry(node, 1);

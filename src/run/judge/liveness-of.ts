@@ -6,6 +6,7 @@ import { reportedStatus } from '../../checkers/reported-status.js';
 import { type Checker, idleChecker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import { promiseOf } from '../../core/contracts/system.js';
 import { runsCommands } from '../../core/contracts/test-commands.js';
 import { runNodes } from '../../core/kernel/ids.js';
@@ -26,13 +27,7 @@ export function livenessOf(
   memberChanges?: () => MemberChanges | undefined,
 ): { liveness: Liveness; checkers: Checker[] } {
   const { system, systemOptions, options, traits } = run;
-  const {
-    timeLimitMs,
-    recoveryMs,
-    operationTimeoutMs,
-    schedule,
-    judgesChanges = schedule?.shows === undefined,
-  } = options;
+  const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
   const nodes = runNodes(options);
   const { steadiness, byzantine, quorum } = progressLimitsOf(system, systemOptions, nodes.length);
   const status = reportedStatus(system.words, system.reportedTerm, memberChanges, {
@@ -56,8 +51,8 @@ export function livenessOf(
     isLean: options.lean === true,
     healsMajorityFirst: options.heal === 'majority-first',
     reportsLeader: reportsLeader(run),
-    readsFirst: options.readsFirst === true && promiseOf(system, systemOptions) === 'linearizable',
-    judgesChanges: changesMembers && judgesChanges,
+    readsFirst: runHas(options, 'readsFirst') && promiseOf(system, systemOptions) === 'linearizable',
+    judgesChanges: changesMembers && runHas(options, 'judgesChanges'),
     hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
     status,
   });

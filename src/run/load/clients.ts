@@ -1,4 +1,5 @@
 import type { Cluster } from '../../backends/cluster.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import { type Answer, type Client, type ClientContext, isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { Operation, Outcome, ProcessId } from '../../core/history/events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
@@ -9,7 +10,6 @@ import { processesOf } from '../../results/store/run-record.js';
 import type { InjectorContext } from '../faults/fault-injector.js';
 import { listedOperations } from '../faults/play-schedule.js';
 import type { RunPlan } from '../plan/plan-run.js';
-import { predatesRevision16 } from '../record/corrections.js';
 import type { RunContext } from '../run-context.js';
 import { asDrawn } from './aimed.js';
 import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
@@ -103,7 +103,7 @@ export class Clients {
     const common = { clock, recorder, skip, onOutcome: this.onOutcome };
     const all = processesOf(options);
     // Other workloads keep leases or locks alive, which takes their steady load.
-    const spares = options.lean && options.sparesRequests && workload.readsOf !== undefined;
+    const spares = options.lean && runHas(options, 'sparesRequests') && workload.readsOf !== undefined;
     // A schedule lists only the operations that were invoked.
     const throttle = spares && !schedule ? new OutageThrottle(timeoutMs) : undefined;
     if (throttle) this.run.hooks.add({ onEvent: (event) => throttle.observe(event) });
@@ -152,7 +152,8 @@ export class Clients {
   /** How final reads that begin now are retried. */
   finalRetries(): Retries {
     const { plan, liveness } = this.run;
-    const { recoveryMs, pacesFinalReads = false } = plan.options;
+    const { recoveryMs } = plan.options;
+    const pacesFinalReads = runHas(plan.options, 'pacesFinalReads');
     const isSticky = plan.system.stickyClients === true;
     return {
       untilUs: this.cluster.clock.nowUs() + liveness.health.slowdown * usFromMs(recoveryMs),
@@ -175,7 +176,7 @@ export class Clients {
     const { plan, hooks } = this.run;
     const { address, clock, requests, nodes, identities } = this.cluster;
     const random = this.run.random.fork('clients').fork(String(process));
-    const isOfOlderSchedule = predatesRevision16(plan.options) || undefined;
+    const isOfOlderSchedule = !runHas(plan.options, 'adapterDefaults') || undefined;
     const usual = withoutUndefined({
       nodes,
       requests,

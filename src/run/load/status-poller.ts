@@ -1,3 +1,4 @@
+import { runHas } from '../../core/contracts/revisions.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { type Leader, leadersIn, leads } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -29,13 +30,14 @@ export interface LeanIntervals {
  */
 export function leanIntervals(
   nodes: number,
-  { rate, operationTimeoutMs, sparesRequests }: RunOptions,
+  options: RunOptions,
   electionMs = Number.POSITIVE_INFINITY,
 ): LeanIntervals {
+  const { rate, operationTimeoutMs } = options;
   const longestUs = Math.min(1000 * electionMs, LONGEST_INTERVAL_US);
   const usualUs = Math.max(POLL_INTERVAL_US, Math.round(Math.min((1e6 * nodes) / rate, longestUs)));
   const wishedUs = Math.min(SETTLED.times * usualUs, SETTLED.ofTimeout * usFromMs(operationTimeoutMs), longestUs);
-  return { usualUs, settledUs: sparesRequests ? Math.max(usualUs, wishedUs) : usualUs };
+  return { usualUs, settledUs: runHas(options, 'sparesRequests') ? Math.max(usualUs, wishedUs) : usualUs };
 }
 
 interface PollerContext {

@@ -1,30 +1,14 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import type { Origin } from '../../core/contracts/program-options.js';
+import { isOnByDefault, runHas, SWITCHES, type Switch } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { breaksEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { predatesRevision16 } from '../record/corrections.js';
 
-/** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
-export const FRESH_DEFAULTS = [
-  'thrifty',
-  'freeLogs',
-  'tellsMembers',
-  'assertions',
-  'readsFirst',
-  'watchesElections',
-  'sparesRequests',
-  'pinsHost',
-  'linuxTcp',
-  'awaitsCatchUp',
-] as const;
+/** The switches that the plan of a run of guests fills in. A stored run that lacks one was made without it. */
+export const GUEST_SWITCHES = SWITCHES.filter((name) => name !== 'judgesChanges');
 
-/** All options that the repeat of an older run may have to turn off. */
-export const NEWER_DEFAULTS = ['judgesChanges', 'pacesFinalReads', ...FRESH_DEFAULTS] as const;
-
-type Switches = Pick<RunOptions, (typeof NEWER_DEFAULTS)[number]>;
-
-export function switched(names: readonly (keyof Switches)[], isOn: boolean): Switches {
+export function switched(names: readonly Switch[], isOn: boolean): Pick<RunOptions, Switch> {
   return Object.fromEntries(names.map((name) => [name, isOn]));
 }
 
@@ -46,8 +30,8 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
     ...(schedule && breaks && { linuxTcp: true }),
     ...options,
   };
-  for (const name of ['pacesFinalReads', ...FRESH_DEFAULTS] as const) {
-    const isOn = all[name] ?? !(name === 'pacesFinalReads' ? schedule?.shows : schedule);
+  for (const name of GUEST_SWITCHES) {
+    const isOn = all[name] ?? isOnByDefault(options, name);
     delete all[name];
     if (hasGuests && (isOn || !schedule)) all[name] = isOn;
   }
@@ -57,10 +41,9 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
   return !hasGuests && (readsFirst || isDefault) ? { ...all, readsFirst } : all;
 }
 
-/** The system's options with a former value came in the same revision as the newer disk. */
 export function originOfOptions(run: RunOptions): Origin {
   if (!run.schedule) return 'new';
-  return predatesRevision16(run) ? 'older-schedule' : 'stored';
+  return runHas(run, 'adapterDefaults') ? 'stored' : 'older-schedule';
 }
 
 /** A user's nemesis may have an option `load` of its own. */

@@ -1,6 +1,7 @@
 import { ASSERTIONS } from '../../checkers/assertions/checker.js';
 import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { type Behaviour, REVISIONS, runHas } from '../../core/contracts/revisions.js';
 import { hadGuests } from '../../core/kernel/program-hash.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -13,27 +14,38 @@ interface Correction {
   affects(run: Pick<RunRecord, 'options' | 'facts' | 'counts' | 'checks' | 'memberChanges'>): boolean;
 }
 
-/** The first revision in which an idle Go program is spared needless wake-ups. */
-const NEW_PACE = 10;
+/** The runs for which a replay names a behaviour. Default: all that have it. */
+const AFFECTED: Partial<Record<Behaviour, Correction['affects']>> = {
+  skipsIdleWakeups: ranLinux,
+  sdkTools: ({ counts, checks }) =>
+    counts.commands !== undefined ||
+    checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown'),
+  newerLinux: ({ facts }) => /fallocate|renameat2/.test(`${facts.refused}`),
+  ext4Disk: ({ facts, counts }) =>
+    ranLinux({ facts }) || (hadGuests(facts.programHash) && ('power' in counts.faults || 'disk-full' in counts.faults)),
+  certificateDates: ranLinux,
+  adapterDefaults: ranLinux,
+  asyncRust: ({ options }) =>
+    hasNemesisAtFunction(options) || (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
+  preparesJvms: ranLinux,
+  promptFaults: ({ options }) => (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
+};
 
-/** The first revision in which machines get Assay's libvoidstar.so, and a program for `$ANTITHESIS_STOP_FAULTS`. */
-const SDK_TOOLS = 12;
-
-/** The first revision in which Linux has /dev/sysgenid, hole punching, zeroed ranges and `RENAME_EXCHANGE`. */
-const NEWER_LINUX = 15;
-
-/** It brought a disk that behaves as ext4 does, another start date, and changes to the built-in systems and their clients. */
-const REVISION_16 = 16;
-
-/** It gave JVMs code locations and an archive of their classes, and moved the locations of async Rust. */
-const REVISION_18 = 18;
-
-/** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
+/**
+ * The changes to the events of simulated runs, so that a replay can say why they differ. Older schedules get them too,
+ * except for those of {@link REVISIONS}.
+ */
 const CORRECTIONS: readonly Correction[] = [
+  ...REVISIONS.map(
+    ({ name, ...row }): Correction => ({
+      ...row,
+      affects: (run) => runHas(run.options, name) && (AFFECTED[name]?.(run) ?? true),
+    }),
+  ),
   {
     revision: 2,
     what: 'the simulated Linux',
-    affects: ({ facts }) => facts.systemCalls !== undefined,
+    affects: ranLinux,
   },
   {
     revision: 2,
@@ -66,7 +78,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 3,
     what: 'files without a name (O_TMPFILE)',
-    affects: ({ facts }) => facts.systemCalls !== undefined,
+    affects: ranLinux,
   },
   {
     revision: 3,
@@ -188,22 +200,9 @@ const CORRECTIONS: readonly Correction[] = [
       ),
   },
   {
-    revision: NEW_PACE,
-    what: 'how often an idle Go program wakes',
-    affects: ({ facts, options }) => facts.systemCalls !== undefined && !keepsOldPace(options),
-  },
-  {
     revision: 11,
     what: "how etcd's client detects that a watch is compacted",
     affects: ({ facts, options }) => facts.systemCalls !== undefined && options.workload === 'watch',
-  },
-  {
-    revision: SDK_TOOLS,
-    what: 'the set-up of test commands, and where assertions are collected',
-    affects: ({ counts, checks, options }) =>
-      !predatesSdkTools(options) &&
-      (counts.commands !== undefined ||
-        checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown')),
   },
   {
     revision: 13,
@@ -240,7 +239,7 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options, counts }) => options.linuxTcp === true && Object.keys(counts.faults).length > 0,
   },
   {
-    revision: NEWER_LINUX,
+    revision: 15,
     what: "the jitter of the processor's time counter, without which aws-lc aborted",
     affects: ({ facts, checks }) =>
       facts.systemCalls !== undefined &&
@@ -252,24 +251,6 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ counts, checks }) =>
       ('disk-full' in counts.faults || 'disk-error' in counts.faults) &&
       checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
-  },
-  {
-    revision: NEWER_LINUX,
-    what: 'hole punching, zeroed ranges and `RENAME_EXCHANGE`',
-    affects: ({ facts, options }) => /fallocate|renameat2/.test(`${facts.refused}`) && !keepsOlderLinux(options),
-  },
-  {
-    revision: REVISION_16,
-    what: 'what a power failure loses, and what a full disk refuses',
-    affects: ({ facts, counts, options }) =>
-      hadGuests(facts.programHash) &&
-      ('power' in counts.faults || 'disk-full' in counts.faults) &&
-      !predatesRevision16(options),
-  },
-  {
-    revision: REVISION_16,
-    what: 'when mapped and preallocated files are written, and the date at which the clocks start',
-    affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision16(options),
   },
   {
     revision: 16,
@@ -294,33 +275,15 @@ const CORRECTIONS: readonly Correction[] = [
       nemeses.some(({ name }) => name === 'membership') && nemeses.some(({ options }) => options.until === 'end'),
   },
   {
-    revision: REVISION_18,
-    what: 'which functions and locks of Rust count, and where an inlined `async fn` begins',
-    affects: ({ options }) =>
-      hasNemesisAtFunction(options) ||
-      (!predatesRevision18(options) && (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::'))),
-  },
-  {
-    revision: REVISION_18,
-    what: 'how a JVM starts, if a node runs one',
-    affects: ({ facts, options }) => facts.systemCalls !== undefined && !predatesRevision18(options),
-  },
-  {
-    revision: REVISION_18,
+    revision: 18,
     what: 'how long a step of an episode waits for service',
     affects: ({ options }) =>
       options.nemeses.some((each) => each.options.until === 'served' && 'episode' in each.options),
   },
   {
-    revision: REVISION_18,
+    revision: 18,
     what: 'where and when a fault at a function begins, the requests before it, and the number of processors',
     affects: ({ options }) => hasNemesisAtFunction(options),
-  },
-  {
-    revision: REVISION_18,
-    what: 'when a fault at a function begins',
-    affects: ({ options }) =>
-      !predatesRevision18(options) && (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
   },
   {
     revision: 19,
@@ -339,43 +302,19 @@ export function correctedSince(revision: number | undefined, run: RunRecord): st
   return CORRECTIONS.filter((each) => each.revision > (revision ?? 1) && each.affects(run)).map(({ what }) => what);
 }
 
-/** Whether the run plays a schedule that has shown its failure before {@link NEW_PACE}, and so needs the timing of then. */
-export function keepsOldPace({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
-  return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEW_PACE;
-}
-
-/** The same for {@link SDK_TOOLS}. */
-export function predatesSdkTools({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
-  return schedule?.shows !== undefined && (schedule.revision ?? 1) < SDK_TOOLS;
-}
-
-/** The same for {@link NEWER_LINUX}. */
-export function keepsOlderLinux({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
-  return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEWER_LINUX;
-}
-
-/** The same for {@link REVISION_16}. */
-export function predatesRevision16({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
-  return schedule?.shows !== undefined && (schedule.revision ?? 1) < REVISION_16;
-}
-
-/** The same for {@link REVISION_18}. */
-export function predatesRevision18({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
-  return schedule?.shows !== undefined && (schedule.revision ?? 1) < REVISION_18;
-}
-
-/** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
+/** The revision for a schedule that is recorded from this run: the last one with the same behaviours. */
 export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): number {
-  if (keepsOldPace(options)) return NEW_PACE - 1;
-  if (predatesSdkTools(options)) return SDK_TOOLS - 1;
-  if (keepsOlderLinux(options)) return NEWER_LINUX - 1;
-  if (predatesRevision16(options)) return REVISION_16 - 1;
-  return predatesRevision18(options) ? REVISION_18 - 1 : REVISION;
+  const lacking = REVISIONS.filter(({ name }) => !runHas(options, name));
+  return Math.min(REVISION, ...lacking.map(({ revision }) => revision - 1));
 }
 
 /** The same for a stored simulated run, whose failure may need the timing of the Assay that stored it. */
 export function revisionOfStored({ revision = 1, options }: RunRecord): number {
   return Math.min(revision, revisionOfSchedule(options));
+}
+
+function ranLinux({ facts }: Pick<RunRecord, 'facts'>): boolean {
+  return facts.systemCalls !== undefined;
 }
 
 function hasNemesisAtFunction({ nemeses }: RunOptions): boolean {

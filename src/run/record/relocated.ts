@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
+import { BEHAVIOURS } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { hadGuests } from '../../core/kernel/program-hash.js';
 import { quote } from '../../core/kernel/quote.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { FRESH_DEFAULTS, switched } from '../plan/newer-defaults.js';
+import { GUEST_SWITCHES, switched } from '../plan/newer-defaults.js';
 
 /**
  * The options that reproduce the events of a stored run. Before Assay had the check `membership`, runs waited longer
@@ -17,7 +18,7 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
     'remove-member' in counts.faults && checks.some((check) => Number(check.facts.failedProbes) > 0);
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
   return {
-    ...(hadGuests(facts.programHash) && switched(['pacesFinalReads', ...FRESH_DEFAULTS], false)),
+    ...(hadGuests(facts.programHash) && switched(GUEST_SWITCHES, false)),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };
@@ -30,7 +31,7 @@ export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOpt
     systemOptions: { ...planned.systemOptions, ...options.systemOptions },
     ...(planned.processors && { processors: planned.processors }),
     ...switched(
-      FRESH_DEFAULTS.filter((name) => planned[name]),
+      GUEST_SWITCHES.filter((name) => planned[name] && BEHAVIOURS[name].offWith === 'schedule'),
       true,
     ),
   };

@@ -1,12 +1,12 @@
 import { relative } from 'node:path';
+import { SWITCHES } from '../../core/contracts/revisions.js';
 import type { System } from '../../core/contracts/system.js';
 import { quote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { NEWER_DEFAULTS } from '../plan/newer-defaults.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
 export function replayCommand(options: RunOptions, system?: Pick<System, 'options'>): string {
-  const off = NEWER_DEFAULTS.filter((name) => options[name] === false).map(flagName);
+  const off = SWITCHES.filter((name) => options[name] === false).map(flagName);
   const tried = Object.entries(options.triedFiles ?? {}).map(([name, crashes]) => `${name}=${crashes}`);
   const flags: Flag[] = [
     ['backend', options.backend],

@@ -79,10 +79,6 @@ export class ProcessFiles implements Files {
     return { isFull: faults.full > 0, isUnreadable: faults.unreadable > 0, mayFailWrite };
   }
 
-  get isDiskOlder(): boolean {
-    return this.context.disk.isOlder;
-  }
-
   /** Call it if the process has met one of the {@link faults} or a flipped bit in a call that did not come here. */
   meetFault(): void {
     this.context.disk.wasFaultMet = true;

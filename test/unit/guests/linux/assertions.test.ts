@@ -60,7 +60,7 @@ describe("an image with Antithesis's library, in a schedule from before Assay re
     sdkToolsOf(
       'n1',
       { root } as GuestProgram,
-      { onSdk: reports.receive, replacesSdkLibrary: false } as GuestWorld['options'],
+      { onSdk: reports.receive, runHas: (name): boolean => name !== 'sdkTools' } as GuestWorld['options'],
     );
     for (const message of messages) reports.receive(0, 'n1', message);
     return reports.checks();

@@ -51,7 +51,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('rustc'))('async Rust', (
   });
 
   inTurn(it)("an older schedule meets the compiler's functions, without the newer locks", async () => {
-    const guests = new ScriptedGuests(1, ['calls.rs'], undefined, true);
+    const guests = new ScriptedGuests(1, ['calls.rs'], undefined, (behaviour) => behaviour !== 'asyncRust');
     const program = await loadGuest({ file: await built('-g'), args: [] });
     await guests.play(() => guests.start(guests.n1, program));
     const names = (guests.sight as Sight).names('run');

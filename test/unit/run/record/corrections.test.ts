@@ -1,15 +1,10 @@
 import { expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
+import { REVISIONS, runHas, SWITCHES } from '../../../../src/core/contracts/revisions.js';
 import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import {
-  correctedSince,
-  keepsOlderLinux,
-  keepsOldPace,
-  predatesRevision18,
-  REVISION,
-  revisionOfSchedule,
-} from '../../../../src/run/record/corrections.js';
+import { withNewerDefaults } from '../../../../src/run/plan/newer-defaults.js';
+import { correctedSince, REVISION, revisionOfSchedule } from '../../../../src/run/record/corrections.js';
 
 function stored(nemesis: string, more: object = {}): RunRecord {
   const options = runOptions({ system: 'raft', nodes: 3, nemeses: parsePluginSpecs('nemesis', nemesis) });
@@ -31,7 +26,7 @@ it.each([
   [2, stored('membership:after=calm'), 'which node a scripted scenario removes'],
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
   [9, stored('kill', { ...OF_LINUX, options: scheduled(10) }), 'an idle Go program'],
-  [15, stored('kill', { ...OF_LINUX, options: scheduled(16) }), 'mapped and preallocated files'],
+  [15, stored('power', { ...OF_GUEST, counts: { faults: { power: {} } } }), 'what a power failure loses'],
   [17, stored('kill', OF_LINUX), 'a JVM'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
@@ -57,27 +52,28 @@ it('a plain run has none', () => {
   expect(correctedSince(1, stored('kill,membership'))).toEqual([]);
 });
 
-it.each([
-  ['a fresh run', stored('kill').options, false],
-  ["a campaign's own schedule", { schedule: { faults: [] } }, false],
-  ['a new schedule', scheduled(REVISION), false],
-  ['an older schedule', scheduled(9), true],
-  ['a schedule without a revision', scheduled(), true],
-])('%s passes its pace on to the schedule that is recorded from it', (_, options, isOld) => {
-  expect(keepsOldPace(options)).toBe(isOld);
-  expect(keepsOldPace(scheduled(revisionOfSchedule(options)))).toBe(isOld);
+it('a schedule has the behaviours up to its revision, and passes them on to one that is recorded from it', () => {
+  const namesIn = (options: RunOptions) => REVISIONS.map(({ name }) => name).filter((name) => runHas(options, name));
+  const gained: Record<number, string[]> = {
+    10: ['skipsIdleWakeups'],
+    12: ['sdkTools'],
+    15: ['newerLinux'],
+    16: ['ext4Disk', 'certificateDates', 'adapterDefaults'],
+    18: ['asyncRust', 'preparesJvms', 'promptFaults'],
+  };
+  const expected: string[] = [];
+  expect(namesIn(scheduled())).toEqual([]);
+  for (let revision = 1; revision <= REVISION; revision++) {
+    expected.push(...(gained[revision] ?? []));
+    expect(namesIn(scheduled(revision))).toEqual(expected);
+    expect(namesIn(scheduled(revisionOfSchedule(scheduled(revision))))).toEqual(expected);
+  }
+  for (const options of [{}, { schedule: { faults: [] } }]) expect(revisionOfSchedule(options)).toBe(REVISION);
 });
 
-it.each([
-  [14, true],
-  [REVISION, false],
-])('a schedule of revision %i passes its Linux on', (revision, isOld) => {
-  expect(keepsOlderLinux(scheduled(revisionOfSchedule(scheduled(revision))))).toBe(isOld);
-});
-
-it.each([
-  [17, true],
-  [REVISION, false],
-])('a schedule of revision %i passes on how its JVMs start', (revision, isOld) => {
-  expect(predatesRevision18(scheduled(revisionOfSchedule(scheduled(revision))))).toBe(isOld);
+it('a schedule lacks the switches that it does not name, but has two of them until it shows a failure', () => {
+  const namesIn = (options: RunOptions) => SWITCHES.filter((name) => runHas(withNewerDefaults(options, true), name));
+  expect(namesIn(stored('kill').options)).toEqual(SWITCHES);
+  expect(namesIn({ ...scheduled(), schedule: { faults: [] } })).toEqual(['judgesChanges', 'pacesFinalReads']);
+  for (const name of SWITCHES) expect(namesIn({ ...scheduled(REVISION), [name]: true })).toEqual([name]);
 });

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { certifyCommand } from '../../../../src/campaign/strategies/certify/certify-command.js';
+import { SWITCHES } from '../../../../src/core/contracts/revisions.js';
 import { type RunOptions, runOptionsSchema } from '../../../../src/results/store/run-record.js';
-import { NEWER_DEFAULTS, switched } from '../../../../src/run/plan/newer-defaults.js';
+import { switched } from '../../../../src/run/plan/newer-defaults.js';
 import { replayCommand, withOptions } from '../../../../src/run/record/replay-command.js';
 
 describe('replayCommand', () => {
@@ -47,7 +48,7 @@ describe('replayCommand', () => {
       startTimeoutMs: 1000,
       // A run derives it from its nemeses, but its record lacks those of the episodes that it left out.
       holdsThreads: true,
-      ...switched(NEWER_DEFAULTS, false),
+      ...switched(SWITCHES, false),
     };
     const derived = ['firstNode', 'usersPlugins', 'lean'];
     const others = Object.keys(runOptionsSchema.shape).filter((name) => !(name in options || name in optional));

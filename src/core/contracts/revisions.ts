@@ -1,0 +1,68 @@
+// The behaviours that the simulator has gained. An older schedule plays without them, because its failure may need that.
+
+type Row =
+  /** The revision that brought it, and what it changes, in the words of a replay whose events differ. */
+  | { readonly revision: number; readonly what: string }
+  /**
+   * It came without a revision, so runs store it as an option of the same name, which `--turn-off` takes. By default it
+   * is off with any `schedule`, or only with one that has shown a `failure`.
+   */
+  | { readonly offWith: 'schedule' | 'failure' };
+
+export const BEHAVIOURS = {
+  judgesChanges: { offWith: 'failure' },
+  pacesFinalReads: { offWith: 'failure' },
+  thrifty: { offWith: 'schedule' },
+  freeLogs: { offWith: 'schedule' },
+  tellsMembers: { offWith: 'schedule' },
+  assertions: { offWith: 'schedule' },
+  readsFirst: { offWith: 'schedule' },
+  watchesElections: { offWith: 'schedule' },
+  sparesRequests: { offWith: 'schedule' },
+  pinsHost: { offWith: 'schedule' },
+  linuxTcp: { offWith: 'schedule' },
+  awaitsCatchUp: { offWith: 'schedule' },
+  skipsIdleWakeups: { revision: 10, what: 'how often an idle Go program wakes' },
+  sdkTools: { revision: 12, what: 'the set-up of test commands, and where assertions are collected' },
+  newerLinux: { revision: 15, what: '/dev/sysgenid, hole punching, zeroed ranges and `RENAME_EXCHANGE`' },
+  ext4Disk: { revision: 16, what: 'what a power failure loses, what a full disk refuses, and when files are written' },
+  certificateDates: { revision: 16, what: 'the date at which the clocks start' },
+  adapterDefaults: { revision: 16, what: 'the defaults of the built-in systems and of `connectedClient`' },
+  asyncRust: { revision: 18, what: 'which functions and locks of Rust count, and where an inlined `async fn` begins' },
+  preparesJvms: { revision: 18, what: 'how a JVM starts, if a node runs one' },
+  promptFaults: { revision: 18, what: 'when a fault at a function begins' },
+} as const satisfies Record<string, Row>;
+
+export type Behaviour = keyof typeof BEHAVIOURS;
+
+/** A behaviour that is stored as an option. */
+export type Switch = {
+  [Name in Behaviour]: (typeof BEHAVIOURS)[Name] extends { offWith: string } ? Name : never;
+}[Behaviour];
+
+/** {@link runHas} for one run, in the layers that do not see its options. */
+export type RunHas = (behaviour: Behaviour) => boolean;
+
+interface Options extends Partial<Record<Switch, boolean | undefined>> {
+  readonly schedule?: { readonly shows?: unknown; readonly revision?: number | undefined } | undefined;
+}
+
+const NAMES = Object.keys(BEHAVIOURS) as Behaviour[];
+export const SWITCHES = NAMES.filter(isSwitch);
+export const REVISIONS = NAMES.flatMap((name) => (isSwitch(name) ? [] : { name, ...BEHAVIOURS[name] }));
+
+/** Whether a run has this behaviour. For a switch, pass the options of the run's plan or record. */
+export function runHas(options: Options, name: Behaviour): boolean {
+  const { shows, revision = 1 } = options.schedule ?? {};
+  // A plan fills in every switch but this one.
+  if (isSwitch(name)) return options[name] ?? (name === 'judgesChanges' && isOnByDefault(options, name));
+  return shows === undefined || revision >= BEHAVIOURS[name].revision;
+}
+
+export function isOnByDefault({ schedule }: Options, name: Switch): boolean {
+  return !(BEHAVIOURS[name].offWith === 'failure' ? schedule?.shows : schedule);
+}
+
+function isSwitch(name: Behaviour): name is Switch {
+  return 'offWith' in BEHAVIOURS[name];
+}
