@@ -131,10 +131,12 @@ function sumOf(results: readonly CheckResult[]): Record<string, number | string>
 
 function judge(
   events: readonly PartialTraceEvent[],
-  { recorded, forgetsTerms = false }: LogSteps,
+  { recorded, replicas, forgetsTerms = false }: LogSteps,
   nodes: readonly NodeId[],
-  { memberChanges, timeline }: LogCheck,
+  check: LogCheck,
 ): CheckResult {
+  const { timeline } = check;
+  const memberChanges = changesInGroup(check, replicas ?? nodes.length);
   const survey = raftTraceSpecification.survey();
   for (const event of events) survey.note(event);
   const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
@@ -143,6 +145,13 @@ function judge(
   const checker = survey.partialChecker(nodes);
   for (const event of events) checker.observe(event);
   return checker.conclude(0);
+}
+
+/** The cluster's changes for a group that may be smaller. Every node that lost its vote may have been one of its replicas. */
+function changesInGroup({ nodes, memberChanges }: LogCheck, replicas: number): MemberChanges | undefined {
+  if (memberChanges?.fewestVoters === undefined) return memberChanges;
+  const outside = Math.max(0, nodes.length - replicas);
+  return { ...memberChanges, fewestVoters: Math.max(1, memberChanges.fewestVoters - outside) };
 }
 
 function eventOf(step: LogStep, log: ServerLog | undefined, system: string): PartialTraceEvent {

@@ -1,6 +1,6 @@
 import { type ContainerNode, defineSystem, flag } from 'assay/plugin';
 import basic, { ALWAYS_SYNC, BINARY, CONFIG_FILE, clusterFlags } from './nats/basic.js';
-import { createBucket } from './nats/bucket.js';
+import { bucketQuorum, createBucket } from './nats/bucket.js';
 import { natsClient } from './nats/client.js';
 import { MAINTENANCE_ACTIONS, runMaintenance } from './nats/maintenance.js';
 import { changeMembers, OPERATOR } from './nats/membership.js';
@@ -52,7 +52,7 @@ export default defineSystem({
   client: (context) => (context.options.basic ? basic.client : natsClient)(context),
   setUp: (context) => (context.options.basic ? createWithLibrary : createBucket)(context),
   // An election timeout lasts from 4 to 9 s.
-  steadiness: () => ({ electionMs: 9000 }),
+  steadiness: (_options, nodes) => ({ quorum: bucketQuorum(nodes), electionMs: 9000 }),
   varies: ['history', 'fillsLog'],
   mayFailUnder: (options) => ({ ...basic.mayFailUnder?.(options), ...(options.basic && FIXED_MEMBERS) }),
   limits: {

@@ -91,9 +91,12 @@ export function quorumUnder(
   if (isChanging && faulty?.promise) return undefined;
   const voters = nodes.filter((node) => !learners.includes(node));
   const electorates = [voters, voters.filter((node) => !leaving.includes(node))];
+  // A system that needs more than a majority needs no fewer nodes during a change.
+  const neededOf = (all: readonly NodeId[]): number =>
+    all === voters && quorum > majority(nodes.length) ? quorum : majority(all.length);
   const decides = (group: readonly NodeId[]): boolean =>
     isChanging
-      ? electorates.every((all) => all.filter((node) => group.includes(node)).length >= majority(all.length))
+      ? electorates.every((all) => all.filter((node) => group.includes(node)).length >= neededOf(all))
       : group.filter((node) => !faulty?.forgetful.has(node)).length >= quorum;
   const running = nodes.filter((node) => !stopped.has(node));
   const works = (from: NodeId, to: NodeId): boolean => !cut.has(`${from} ${to}`);

@@ -26,6 +26,8 @@ export interface LogSteps {
   readonly group?: string;
   /** The members of the group. Default: all nodes. */
   readonly nodes?: readonly NodeId[];
+  /** How many of them are members at a time, if other nodes replace those that Assay removes. Default: all of them. */
+  readonly replicas?: number;
   /** The kinds of steps that the logs record completely. Steps of other kinds may be missing. */
   readonly recorded: readonly Recorded[];
   /** Whether by design a node may start without a term that it has led. That is then a warning. Default: false. */

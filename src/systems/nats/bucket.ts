@@ -1,5 +1,5 @@
 // A key-value bucket, as NATS's own clients implement it: a stream with one subject for each key.
-import { messageOf, type SetUpContext, sleep, usFromMs, z } from 'assay/plugin';
+import { majority, messageOf, type SetUpContext, sleep, usFromMs, z } from 'assay/plugin';
 import { callOnce, type NatsConnection, NatsError } from './connection.js';
 
 export const STREAM = 'KV_assay';
@@ -14,6 +14,12 @@ export interface Entry {
 }
 
 const storedSchema = z.object({ message: z.object({ seq: z.number(), data: z.string().default('') }) });
+
+/** How many servers are sure to include a majority of the bucket's replicas, wherever NATS has placed them. */
+export function bucketQuorum(servers: number): number {
+  const replicas = Math.min(servers, MOST_REPLICAS);
+  return servers - replicas + majority(replicas);
+}
 
 /** Retries, because the servers refuse or ignore the request until they have found each other and elected a leader. */
 export async function createBucket(context: SetUpContext<{ readonly history?: number }>): Promise<void> {

@@ -22,6 +22,9 @@ const CHANGES_TERM = /^(Received append entry in candidate state|Stepping down f
 /** The Raft group that decides on which servers streams are placed. Its quorum grows as servers discover each other. */
 const META_GROUP = '_meta_';
 
+/** The name of any other group tells its number of replicas: `S-R5F-H1K0H8k7` has five. */
+const REPLICAS = /^[SC]-R(\d+)/;
+
 /**
  * Reads the elections of each Raft group from the debug logs of nats-server 2.9 to 2.15. The Raft of 2.9 differs from the
  * paper on purpose, so some steps are left out:
@@ -43,6 +46,7 @@ export function readLogSteps(logs: ReadonlyMap<NodeId, readonly string[]>): LogS
     return {
       group,
       nodes,
+      replicas: Number(REPLICAS.exec(group)?.[1] ?? nodes.length),
       recorded: ['starts', 'roles', ...(isWhole ? (['votes'] as const) : [])],
       forgetsTerms: true,
       steps: [...log].flatMap(([node, lines]) => stepsOf(node, lines, { nodes, names, votes })),

@@ -83,3 +83,23 @@ describe.each(WORDINGS)('the debug logs of NATS %s as traces of its Raft groups'
     expect(check(late).kinds).toEqual(['BecomeLeader']);
   });
 });
+
+it('a stream of five replicas needs three votes, although it has moved among seven servers', () => {
+  const nodes = [...NODES, 'n4', 'n5', 'n6', 'n7'];
+  const request = 'voteRequest {term:1 lastTerm:0 lastIndex:0 candidate:n1}';
+  const vote = (voter: string) => `voteResponse &{term:1 peer:${voter} granted:true}`;
+  const violationsWith = (voters: readonly string[]) => {
+    const textsOf = (node: string): string[] => {
+      if (node !== 'n1') return voters.includes(node) ? [`Received a ${request}`, `Sending a ${vote(node)}`] : [];
+      return [`Sending out ${request}`, ...voters.map((voter) => `Received a ${vote(voter)}`), 'Switching to leader'];
+    };
+    const linesOf = (node: string) =>
+      ['Started', ...textsOf(node)].map((text) => ({ text: `[DBG] RAFT [${node} - S-R5F-H1K0H8k7] ${text}` }));
+    const logs = new Map(nodes.map((node) => [node, { lines: linesOf(node), isCutOff: false }]));
+    const memberChanges = { fewestVoters: 6, wipes: [] };
+    const result = checkServerLogs({ system: nats, systemOptions: {}, nodes, logs, memberChanges });
+    return result?.anomalies.map(({ kind }) => kind);
+  };
+  expect(violationsWith(['n2', 'n3'])).toEqual([]);
+  expect(violationsWith(['n2'])).toEqual(['BecomeLeader']);
+});

@@ -1,5 +1,7 @@
 import { fullNats, fullZookeeper, nats, zookeeper } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
+import { progressLimitsOf } from '../../../src/checkers/liveness/limits.js';
+import { quorumUnder } from '../../../src/checkers/liveness/quorum.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { Requests } from '../../../src/core/ports/requests.js';
@@ -98,4 +100,14 @@ it.each([fullNats, fullZookeeper] as System[])('$name needs no process for its c
 
 it.each([nats, zookeeper] as System[])('a copy of $name inherits nothing that needs our command', (system) => {
   expect(system.changeMembership ?? system.usesOnlyRequests ?? system.options.shape.release).toBeUndefined();
+});
+
+it.each([5, 6, 7])('%i servers of NATS must serve without two of them, but not without three', (size) => {
+  const nodes = Array.from({ length: size }, (_, index) => `n${index + 1}`);
+  const rule = { nodes, quorum: progressLimitsOf(fullNats as System, {}, size).quorum, modelsRemovals: true };
+  for (const kind of ['kill', 'remove-member'] as const) {
+    const first = { kind, nodes: ['n1'] };
+    expect(quorumUnder([first, { kind: 'kill', nodes: ['n2'] }], rule)).toBeDefined();
+    expect(quorumUnder([first, { kind: 'kill', nodes: ['n2', 'n3'] }], rule)).toBeUndefined();
+  }
 });
