@@ -149,7 +149,7 @@ function judge(
 
 /** The cluster's changes for a group that may be smaller. Every node that lost its vote may have been one of its replicas. */
 function changesInGroup({ nodes, memberChanges }: LogCheck, replicas: number): MemberChanges | undefined {
-  if (memberChanges?.fewestVoters === undefined) return memberChanges;
+  if (!memberChanges) return undefined;
   const outside = Math.max(0, nodes.length - replicas);
   return { ...memberChanges, fewestVoters: Math.max(1, memberChanges.fewestVoters - outside) };
 }

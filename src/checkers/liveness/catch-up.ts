@@ -47,6 +47,7 @@ export class CatchUp implements ProgressRule {
   readonly class = 'liveness';
   private readonly patienceUs: Micros;
   private readonly standings = new Map<NodeId, Standing>();
+  private readonly withoutReplica = new Set<NodeId>();
   /** Removed nodes that the leader did not add again. */
   private readonly outsiders: Anomaly[] = [];
   /** Why the nodes cannot be expected to catch up. */
@@ -115,7 +116,8 @@ export class CatchUp implements ProgressRule {
     if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
     const reason = this.whyNotJudged();
     if (goal === undefined || reason !== undefined) return notJudged(checker, reason ?? 'the run ended too early');
-    const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${this.health.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
+    const judged = this.withoutReplica.size > 0 ? 'replica' : 'node';
+    const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${this.health.traitors.size > 0 ? `honest ${judged}` : judged} reached commit index ${goal.commitIndex}.`;
     const valid: CheckResult = {
       checker,
       verdict: 'valid',
@@ -131,16 +133,23 @@ export class CatchUp implements ProgressRule {
 
   private whyNotJudged(): string | undefined {
     if (this.excuse !== undefined) return this.excuse;
-    const silent = this.nodes.filter((node) => !this.standings.has(node) && !this.health.traitors.has(node));
+    const silent = this.nodes.filter(
+      (node) => ![this.standings, this.withoutReplica, this.health.traitors].some((each) => each.has(node)),
+    );
     if (silent.length > 0) return `${enumerated(silent)} reported no commit index`;
     if (this.goal?.commitIndex === 0) return 'half of the nodes reported commit index 0 when the final reads began';
     if (this.laggards().length === 0) return undefined;
     return this.isWaiting() ? 'the run ended too early' : 'the leader changed too often';
   }
 
-  private observeStatus({ node, timeUs, status: { commitIndex, role, term = 0 } }: StatusEvent): void {
+  private observeStatus({ node, timeUs, status }: StatusEvent): void {
+    const { commitIndex, role, term = 0 } = status;
     this.lastUs = timeUs;
     if (this.health.traitors.has(node)) return;
+    if (status.holdsNoReplica) {
+      this.withoutReplica.add(node);
+      this.standings.delete(node);
+    } else if (status.up) this.withoutReplica.delete(node);
     if (role === 'leader' && term > this.leadership.term) this.leadership = { term, sinceUs: timeUs };
     const before = this.standings.get(node)?.commitIndex ?? -1;
     // Once the goal is set, ignore decreases. Otherwise a node whose index goes up and down would look like progress

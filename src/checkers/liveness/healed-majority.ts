@@ -197,7 +197,11 @@ export class HealedMajority implements ProgressRule {
     period.unserved.set(service, { count: (period.unserved.get(service)?.count ?? 0) + 1, lastUs: invokedUs });
   }
 
-  private observeStatus({ node, timeUs, status: { commitIndex } }: StatusEvent): void {
+  private observeStatus({ node, timeUs, status: { commitIndex, holdsNoReplica } }: StatusEvent): void {
+    if (holdsNoReplica) {
+      this.commitIndexes.delete(node);
+      this.period?.laggards.delete(node);
+    }
     if (commitIndex === undefined) return;
     this.commitIndexes.set(node, commitIndex);
     const { period } = this;

@@ -116,6 +116,7 @@ export class LagUnderLoad {
     const { leadership } = this;
     if (leads(node, status) && (term > leadership.term || (term === leadership.term && node !== leadership.node)))
       this.leadership = { node, term, sinceUs: timeUs };
+    if (status.holdsNoReplica) this.followers.delete(node);
     if (commitIndex !== undefined) this.observeIndexes(node, commitIndex, lastIndex, timeUs);
     const follower = this.followers.get(node);
     if (!follower) return;

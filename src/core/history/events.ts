@@ -121,6 +121,8 @@ export interface NodeStatus {
    * has only the configuration that it was started with in order to join. A value of another shape is ignored.
    */
   readonly members?: ReportedMembers;
+  /** True if the system has placed all replicas on other nodes, so that this one need not catch up or follow a leader. */
+  readonly holdsNoReplica?: boolean;
   /** The server's version. Reports and certificates name it. */
   readonly version?: string;
   /** How often the injected known bug took effect in this process. Absent if the node has no such bug. */

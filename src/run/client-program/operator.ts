@@ -25,6 +25,7 @@ const statusSchema = z.looseObject({
   term: z.number().optional(),
   commitIndex: z.number().optional(),
   lastIndex: z.number().optional(),
+  holdsNoReplica: z.boolean().optional(),
   version: z.string().optional(),
 });
 

@@ -291,6 +291,16 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ facts, options }) =>
       hadGuests(facts.programHash) && (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
   },
+  {
+    revision: 19,
+    what: 'what is expected of NATS if it has more servers than replicas',
+    affects: ({ options }) => options.system === 'nats' && options.nodes > 5,
+  },
+  {
+    revision: 19,
+    what: 'which nodes are healed first during a change of members, if a quorum is more than a majority',
+    affects: ({ options, counts }) => options.heal === 'majority-first' && 'remove-member' in counts.faults,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

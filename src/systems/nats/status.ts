@@ -1,4 +1,5 @@
 import { majority, type NodeId, type NodeStatus, type Requests } from 'assay/plugin';
+import { MOST_REPLICAS } from './bucket.js';
 import { type Group, readGroups, readOwnName, readRaftState } from './monitoring.js';
 import { nodeNamed } from './names.js';
 
@@ -17,6 +18,9 @@ const newer = new WeakSet<Requests>();
 /** The clusters whose bucket was seen to have replicas. A user's adapter may create one without. */
 const replicated = new WeakSet<Requests>();
 
+/** The nodes with a replica, as a leader last listed them. A server's own word is not enough: it may have lost its replica. */
+const placements = new WeakMap<Requests, readonly (NodeId | undefined)[]>();
+
 /**
  * A server's place in the Raft group of the bucket. It has no `members`: the meta group can change them without an entry
  * in this group's log, so correct servers may differ at one index.
@@ -32,6 +36,7 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   replicated.add(requests);
   const role = ROLES[raft.state];
   if (!role) return { up: true };
+  if (role === 'leader') notePlacement(requests, node, Object.values(raft.peers));
   const leader = role === 'leader' ? node : nodeNamed(raft.peers[raft.leader]?.name);
   return {
     up: true,
@@ -52,6 +57,7 @@ async function readRole(requests: Requests, node: NodeId, nodes: readonly NodeId
   const groups = await readGroups(requests, node);
   if (groups?.bucket?.raft_group) newer.add(requests);
   if (groups?.bucket?.replicas.length) replicated.add(requests);
+  if (groups && !groups.bucket && isPlacedWithout(requests, node, nodes)) return { up: true, holdsNoReplica: true };
   if (!groups?.bucket?.leader) return { up: groups !== undefined };
   const { bucket } = groups;
   // Until a restarted server has joined the group, it calls itself the leader of a bucket without replicas.
@@ -60,7 +66,17 @@ async function readRole(requests: Requests, node: NodeId, nodes: readonly NodeId
   // A user's adapter may name the servers differently.
   const leads = leader ? leader === node : (await readOwnName(requests, node)) === bucket.leader;
   if (leads && !hearsMajority(bucket)) return { up: true };
+  if (leads) notePlacement(requests, node, bucket.replicas);
   return { up: true, role: leads ? 'leader' : 'follower', ...(leader && { leader }) };
+}
+
+function notePlacement(requests: Requests, leader: NodeId, followers: readonly { readonly name: string }[]): void {
+  placements.set(requests, [leader, ...followers.map(({ name }) => nodeNamed(name))]);
+}
+
+function isPlacedWithout(requests: Requests, node: NodeId, nodes: readonly NodeId[]): boolean {
+  const holders = nodes.filter((each) => placements.get(requests)?.includes(each));
+  return holders.length >= MOST_REPLICAS && !holders.includes(node);
 }
 
 function hearsMajority({ replicas }: Group): boolean {

@@ -1,5 +1,5 @@
 import { messageOf, type NodeId, type ProbeResult, type Requests } from 'assay/plugin';
-import { STREAM } from './bucket.js';
+import { MOST_REPLICAS, STREAM } from './bucket.js';
 import { callOnce, NatsError } from './connection.js';
 import { readGroups } from './monitoring.js';
 import { nodeNamed } from './names.js';
@@ -12,9 +12,17 @@ export async function stepDown(requests: Requests, leader: NodeId, target: NodeI
   if (leader === target) return { confirmed: true, detail: `${target} leads` };
   const { replicas = [] } = (await readGroups(requests, leader))?.bucket ?? {};
   const preferred = replicas.find(({ name }) => nodeNamed(name) === target)?.name;
-  if (preferred === undefined) return { confirmed: false, detail: `${leader} knows no replica on ${target}` };
   const ask = (body: string | object): Promise<unknown> =>
     callOnce(requests, leader, { api: `STREAM.LEADER.STEPDOWN.${STREAM}`, body }).catch((error: unknown) => error);
+  if (preferred === undefined) {
+    // A full bucket gives the target no replica, however long Assay waits.
+    const accepted =
+      1 + replicas.length >= MOST_REPLICAS && replicas.every(({ name }) => nodeNamed(name)) && !(await ask(''));
+    const detail = `${leader} knows no replica on ${target}`;
+    return accepted
+      ? { confirmed: false, accepted, detail: `${detail}, and chose another successor` }
+      : { confirmed: false, detail };
+  }
   const error = await ask({ placement: { preferred } });
   if (!error) return { confirmed: true, detail: `${leader} made way for ${target}` };
   const failure = error instanceof NatsError && error.code === BAD_REQUEST ? await ask('') : error;

@@ -96,7 +96,7 @@ it('a stream of five replicas needs three votes, although it has moved among sev
     const linesOf = (node: string) =>
       ['Started', ...textsOf(node)].map((text) => ({ text: `[DBG] RAFT [${node} - S-R5F-H1K0H8k7] ${text}` }));
     const logs = new Map(nodes.map((node) => [node, { lines: linesOf(node), isCutOff: false }]));
-    const memberChanges = { fewestVoters: 6, wipes: [] };
+    const memberChanges = { firstUs: 0, fewestVoters: 6, wipes: [] };
     const result = checkServerLogs({ system: nats, systemOptions: {}, nodes, logs, memberChanges });
     return result?.anomalies.map(({ kind }) => kind);
   };

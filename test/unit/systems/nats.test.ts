@@ -9,6 +9,7 @@ import { standInFor } from '../../../src/guests/clients/stand-in.js';
 import { natsClient } from '../../../src/systems/nats/client.js';
 import { Padding } from '../../../src/systems/nats/padding.js';
 import { readStatus } from '../../../src/systems/nats/status.js';
+import { stepDown } from '../../../src/systems/nats/transfer.js';
 
 const clock = { nowUs: () => 0, wallMs: () => 0, setTimer: () => undefined, clearTimer: () => {} };
 const NODES = ['n1', 'n2', 'n3'];
@@ -73,6 +74,21 @@ describe('the adapter of nats', () => {
     expect(status).toEqual({ up: true, role: 'follower', leader: 'n2', term: 3, commitIndex: 7, lastIndex: 9 });
   });
 
+  it('expects nothing of a sixth server, but does not excuse one that has lost its replica', async () => {
+    const nodes = [...NODES, 'n4', 'n5', 'n6'];
+    const replicas = nodes.slice(1, 5).map((name) => ({ name, current: true, active: 1 }));
+    const page = {
+      now: '',
+      account_details: [{ stream_detail: [{ name: 'KV_assay', cluster: { leader: 'n1', replicas } }] }],
+    };
+    const requests = { ...answering({ success: true }), ...showing('/jsz', page) };
+    expect(await stepDown(requests, 'n1', 'n6')).toMatchObject({ confirmed: false, accepted: true });
+    await readStatus(requests, 'n1', nodes);
+    page.account_details = [];
+    expect(await readStatus(requests, 'n6', nodes)).toEqual({ up: true, holdsNoReplica: true });
+    expect(await readStatus(requests, 'n5', nodes)).toEqual({ up: true });
+  });
+
   it('takes no restarted server for the leader before it has joined the group', async () => {
     const cluster = { leader: 'n1', replicas: [{ name: 'n2', current: true, active: 1 }] };
     const requests = showing('/jsz', {
@@ -105,9 +121,8 @@ it.each([nats, zookeeper] as System[])('a copy of $name inherits nothing that ne
 it.each([5, 6, 7])('%i servers of NATS must serve without two of them, but not without three', (size) => {
   const nodes = Array.from({ length: size }, (_, index) => `n${index + 1}`);
   const rule = { nodes, quorum: progressLimitsOf(fullNats as System, {}, size).quorum, modelsRemovals: true };
-  for (const kind of ['kill', 'remove-member'] as const) {
-    const first = { kind, nodes: ['n1'] };
-    expect(quorumUnder([first, { kind: 'kill', nodes: ['n2'] }], rule)).toBeDefined();
-    expect(quorumUnder([first, { kind: 'kill', nodes: ['n2', 'n3'] }], rule)).toBeUndefined();
+  for (const changes of [[], [{ kind: 'remove-member', nodes: ['n1'], wipe: true }]] as const) {
+    expect(quorumUnder([...changes, { kind: 'kill', nodes: ['n1', 'n2'] }], rule)).toBeDefined();
+    expect(quorumUnder([...changes, { kind: 'kill', nodes: NODES }], rule)).toBeUndefined();
   }
 });

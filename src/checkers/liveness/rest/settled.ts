@@ -140,7 +140,9 @@ export class Settled implements Goal {
       const weight = rule === 'promised' ? 'invalid' : 'warning';
       return { rule: 'no-leader', weight, said: `no node was the ${words.leader}` };
     }
-    const outside = nodes.filter((node) => !this.members.hasJoined(node, leader));
+    const outside = nodes.filter(
+      (node) => !this.statuses.of(node).holdsNoReplica && !this.members.hasJoined(node, leader),
+    );
     if (outside.length > 0) {
       const signs = `named that cluster's ${words.leader} or reported its progress`;
       const said = `${enumerated(outside)} had shown no sign of having joined the cluster of ${leader}: ${outside.length > 1 ? 'they' : 'it'} never ${signs}`;

@@ -61,6 +61,15 @@ it('a node that makes no progress is left behind', () => {
   });
 });
 
+it('a node whose replica has moved away need not catch up, unlike one that only stops reporting', () => {
+  const after = (status: NodeStatus) =>
+    watch(...BEHIND, { kind: 'status', timeUs: 43e6, node: 'n3', status }).conclude();
+  expect(after({ up: true, holdsNoReplica: true }).summary).toBe(
+    'After the load, every replica reached commit index 50.',
+  );
+  expect(after({ up: true }).verdict).toBe('invalid');
+});
+
 it('a slow node gets more time as long as it makes progress, but not for going back and forth', () => {
   const slow = [...BEHIND, reports(30, 'n3', 8), reports(60, 'n3', 8)];
   expect(watch(...slow).isWaiting()).toBe(true);
